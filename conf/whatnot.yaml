@@ -1,131 +1,195 @@
-# A node of a Whatnot cluster.
+# The configuration of a Whatnot node.
 #
-# As it is, this file is good for one node on this machine:
+# Without changes, this file starts a single node on this machine:
 #
-#     io.whatnot.node.NodeMain --config=conf/whatnot.yaml
+#     bin/whatnot-node --config=conf/whatnot.yaml
 #
-# Every setting that there is stands below, with its default. What is wrong is told at the start, all at once, each with
-# its line and what to do; --check tells it without starting.
+# The file contains every setting with its default. If the configuration is wrong, the node lists all problems at its start, with
+# their lines and solutions. --check only checks the configuration.
 #
-# Each setting can also be given by an environment variable or by a flag, both named with it. A flag wins over the
-# environment, the environment over the file.
+# You can also set each value by an environment variable or a flag, which are listed with the setting. A flag overrides the
+# environment, and the environment overrides the file.
 #
-# Numbers of bytes may be written with KiB, MiB or GiB behind them, times with ms, s or min: 64 MiB, 2 s.
+# Sizes can have the unit KiB, MiB or GiB, and times ms, s or min: 64 MiB, 2 s.
 
-# The cluster's name. Nodes and clients of another cluster are turned away, so that a wrong address does no harm.
-# 1 to 63 of A-Z a-z 0-9 . _ - beginning with a letter or digit.
+# The name of the cluster. A node refuses clients and nodes of other clusters, so a wrong address does no harm.
+# 1 to 63 characters of A-Z a-z 0-9 . _ - beginning with a letter or digit.
 # Default: whatnot      Variable: WHATNOT_CLUSTER      Flag: --cluster=
 cluster: whatnot
 
-# This node's name: one of the ids under nodes. Required.
-# 1 to 63 of A-Z a-z 0-9 . _ - beginning with a letter or digit.
+# The name of this node: one of the ids under nodes. Required.
+# 1 to 63 characters of A-Z a-z 0-9 . _ - beginning with a letter or digit.
 # Variable: WHATNOT_NODE      Flag: --node=
 node: n1
 
-# A folder of this node's own; it is made if it is not there. It holds the little that has to survive a restart (what the
-# node voted for), and log and snapshots if raft.log is rocksdb, else snapshots as long as the node runs. Nodes must not share one. A relative path begins where the
-# node is started. Required.
+# The data folder of this node. The node creates it if it is missing. It must survive restarts, because it stores the node's votes. If
+# raft.log is rocksdb, it also stores the log and snapshots. Each node needs its own folder. A relative path starts at the node's working
+# directory. Required.
 # Variable: WHATNOT_DATA      Flag: --data=
 data: data/n1
 
-# The nodes that found the cluster: the same on each of them. Required; one for trying things out, three or five to
-# survive the loss of one or two.
+# The nodes that form the cluster at its first start. The list must be the same on all of them. Use one node for tests, three nodes to
+# survive the loss of one node, and five to survive the loss of two. Required.
 #   id      the node's name
-#   client  where clients reach it, host:port
-#   raft    where the other nodes reach it, host:port; no two endpoints may be the same
-# A host is a name, an IPv4 address or an IPv6 address in brackets: "[2001:db8::5]:7400". Some nodes may have IPv4 addresses and
-# others IPv6 addresses if all of them, and the clients, can reach both.
+#   client  the endpoint for clients, host:port
+#   raft    the endpoint for other nodes, host:port; all endpoints must be different
+# A host is a name, an IPv4 address, or an IPv6 address in brackets: "[2001:db8::5]:7400". You can mix IPv4 and IPv6 addresses if all
+# nodes and clients can reach both.
 # Variable: WHATNOT_NODES      Flag: --nodes=
-# In both the list is written id=client/raft,id=client/raft,...
+# In the variable and the flag, write the list as id=client/raft,id=client/raft,...
 nodes:
   - {id: n1, client: "127.0.0.1:7400", raft: "127.0.0.1:7401"}
 # - {id: n2, client: "127.0.0.1:7410", raft: "127.0.0.1:7411"}
 # - {id: n3, client: "127.0.0.1:7420", raft: "127.0.0.1:7421"}
 
-# Where this node listens, if that is not where the others reach it: 0.0.0.0:7400 for all IPv4 addresses of
-# its machine, "[::]:7400" for all its addresses.
+# The addresses at which this node listens, if they differ from its endpoints under nodes. For example, 0.0.0.0:7400 stands for all IPv4
+# addresses of the machine, and "[::]:7400" for all its addresses.
 listen:
-  # For clients, host:port with a port from 1 to 65535.
-  # Default: empty, that is: as under nodes      Variable: WHATNOT_LISTEN_CLIENT      Flag: --listen.client=
+  # For clients: host:port, with a port from 1 to 65535.
+  # Default: empty, the client endpoint under nodes      Variable: WHATNOT_LISTEN_CLIENT      Flag: --listen.client=
   client: ""
 
-  # For the other nodes, host:port with a port from 1 to 65535.
-  # Default: empty, that is: as under nodes      Variable: WHATNOT_LISTEN_RAFT      Flag: --listen.raft=
+  # For other nodes: host:port, with a port from 1 to 65535.
+  # Default: empty, the raft endpoint under nodes      Variable: WHATNOT_LISTEN_RAFT      Flag: --listen.raft=
   raft: ""
 
-# Whether the node may listen anywhere but on loopback: true or false. There is no authentication and no encryption:
-# whoever reaches a node can do everything. Set it to true only where the network keeps strangers out.
+  # For health checks, metrics and the console, by HTTP, or by HTTPS if tls is set: host:port, with a port from 1 to 65535.
+  # Default: empty, no HTTP port      Variable: WHATNOT_LISTEN_HTTP      Flag: --listen.http=
+  http: ""
+
+# Allows the node to accept connections from other machines without TLS and access control: true or false. Everybody who can reach the
+# node then has full access. Set it to true only if your network is closed to strangers.
 # Default: false      Variable: WHATNOT_INSECURE      Flag: --insecure=
 insecure: false
 
-# The most connections of clients at once, each of which costs a descriptor and some 10 KiB; more are refused. Nodes among
-# themselves come on top, with at most 1000. The process has to be allowed as many descriptors (ulimit -n) and a hundred.
+# Encrypts all connections, from clients and between nodes. Set all three files, or none. The node checks them every ten seconds, and
+# new connections use the changed files. scripts/certs creates files for a test. See docs/security.md.
+tls:
+  # A PEM file with this node's certificate, followed by intermediate certificates. The certificate must contain the host names that clients
+  # connect to, and the URI urn:whatnot:node:CLUSTER, which identifies it as a node of this cluster.
+  # Default: empty      Variable: WHATNOT_TLS_CERTIFICATE      Flag: --tls.certificate=
+  certificate: ""
+
+  # A PEM file with the private key of this certificate, as PKCS #8 without a password.
+  # Default: empty      Variable: WHATNOT_TLS_KEY      Flag: --tls.key=
+  key: ""
+
+  # A PEM file with the certificates of the authorities for nodes and clients.
+  # Default: empty      Variable: WHATNOT_TLS_AUTHORITIES      Flag: --tls.authorities=
+  authorities: ""
+
+  # Whether clients need a certificate of these authorities: optional or required.
+  # Default: optional      Variable: WHATNOT_TLS_CLIENTS      Flag: --tls.clients=
+  clients: optional
+
+# Access control. Needs TLS.
+access:
+  # The first administrators, separated by commas. This setting enables access control: unknown users have no access. The cluster uses the
+  # list only once, when access control begins. Afterwards, change users with the commands whatnot user, role and grant. The setting must be
+  # the same on all nodes. The name of a user is the common name (CN) of his certificate, or the subject of his token.
+  # Default: empty      Variable: WHATNOT_ACCESS_ADMINISTRATORS      Flag: --access.administrators=
+  administrators: ""
+
+  # A file with the first password of these administrators in its first line. Not needed if they have certificates.
+  # Default: empty      Variable: WHATNOT_ACCESS_PASSWORD_FILE      Flag: --access.passwordFile=
+  passwordFile: ""
+
+  # A file with the public keys of your issuer of JSON Web Tokens (a JWK set, RFC 7517). The node reads it again when it changes. Also set
+  # jwtIssuer and jwtAudience.
+  # Default: empty      Variable: WHATNOT_ACCESS_JWT_KEYS      Flag: --access.jwtKeys=
+  jwtKeys: ""
+
+  # The issuer of the tokens: their claim iss.
+  # Default: empty      Variable: WHATNOT_ACCESS_JWT_ISSUER      Flag: --access.jwtIssuer=
+  jwtIssuer: ""
+
+  # The audience of the tokens: their claim aud.
+  # Default: empty      Variable: WHATNOT_ACCESS_JWT_AUDIENCE      Flag: --access.jwtAudience=
+  jwtAudience: ""
+
+  # The file for the audit log, in JSON lines. The node keeps ten files of up to 64 MiB; FILE.0 is the newest. Each node writes all changes,
+  # but only the logins and calls that it has refused itself.
+  # Default: empty      Variable: WHATNOT_ACCESS_AUDIT_LOG      Flag: --access.auditLog=
+  auditLog: ""
+
+# The maximum number of client connections. The node refuses further ones. Each connection uses a file descriptor and about 10 KiB. The
+# process needs at least 100 descriptors more than this number (ulimit -n). Other nodes can open up to 1000 connections in addition.
 # From 10 to 1000000.
 # Default: 10000      Variable: WHATNOT_CONNECTIONS_MAX      Flag: --connectionsMax=
 connectionsMax: 10000
 
-# Whether this node writes every step of every queue of locks and claims to its log, by the logger whatnot.queue: who waits,
-# behind whom, who is granted, refused, cut out of a deadlock, timed out; with entry, revision and cluster time. true or
-# false. For looking into something; a line a step is much on a busy cluster. What can't be written in time is left out, which
-# is said, and counted in the status as queue_log_left_out.
+# Logs every step of every queue of locks and claims, by the logger whatnot.queue: true or false. The log shows which requests wait, what
+# blocks them, and their results, with entry, revision and cluster time. Use it to find a problem: a busy cluster writes many lines. If the
+# node can't write fast enough, it leaves out entries, logs their number, and counts them as queue_log_left_out in its status.
 # Default: false      Variable: WHATNOT_QUEUE_LOG      Flag: --queueLog=
 queueLog: false
 
 raft:
-  # After so long without a word from its leader a node asks the others to elect a new one. With a shorter time a dead leader is
-  # replaced sooner; with a longer one a leader keeps its office although its machine is busy or its JVM collects garbage.
-  # Leases and sessions whose ttl is not clearly longer can expire when a node is paused. The same on all nodes.
+  # If a node does not hear from its leader for this time, it starts an election. A shorter time replaces a dead leader sooner. A longer time
+  # avoids elections when a machine is busy or a JVM collects garbage. Use ttls for leases and sessions that are much longer than this time;
+  # shorter ones can expire when a node is paused. The setting must be the same on all nodes.
   # Milliseconds, from 50 to 60000.
   # Default: 1000      Variable: WHATNOT_RAFT_ELECTION_TIMEOUT_MILLIS      Flag: --raft.electionTimeoutMillis=
   electionTimeoutMillis: 1000
 
-  # Each node waits up to so much longer, at random, so that two nodes rarely ask for votes at once and take them from each other.
+  # The maximum random delay before an election. It prevents several nodes from asking for votes at the same time.
   # Milliseconds, from 1 to 60000.
   # Default: 1000      Variable: WHATNOT_RAFT_ELECTION_DELAY_MILLIS_MAX      Flag: --raft.electionDelayMillisMax=
   electionDelayMillisMax: 1000
 
-  # Where log and snapshots are. memory: they are gone when the process is; a node that comes back is told everything
-  # again, and when all nodes have stopped the state is gone. rocksdb: on disk, in raft-log below data, each entry
-  # synced before it is acknowledged; the state outlives all nodes, and every change waits for disks. May differ from node to node.
-  # From memory to rocksdb: change it and start the node again, one node after the other. Back: docs/operations.md.
+  # Where the node stores its log and snapshots.
+  #   memory   A restarted node gets the data from the other nodes. If all nodes stop, the data is lost.
+  #   rocksdb  On disk, in the folder raft-log below data. The data survives a stop of all nodes, but every change waits for the disks.
+  # Nodes may have different settings. To change from memory to rocksdb, change the setting and restart one node after the other. For the
+  # other direction, see docs/operations.md.
   # Default: memory      Variable: WHATNOT_RAFT_LOG      Flag: --raft.log=
   log: memory
 
-  # After so many entries a snapshot is made, and the log cut at the one before it. A node that was away for less is
-  # brought up to date from the log, one that was away for longer by a whole snapshot. From 100 to 2147483647.
+  # The node writes a snapshot after this number of entries, and deletes the log before the previous snapshot. A node that was down for
+  # longer needs a whole snapshot to catch up. From 100 to 2147483647.
   # Default: 100000      Variable: WHATNOT_RAFT_SNAPSHOT_ENTRIES      Flag: --raft.snapshotEntries=
   snapshotEntries: 100000
 
-  # Or after about so many bytes of entries. Bytes, from 65536 to 1099511627776; 0 stands for a thirty-second of the heap,
-  # at most 64 MiB.
+  # The node also writes a snapshot after about this size of entries. Bytes, from 65536 to 1099511627776. 0 means 1/32 of the heap, at most
+  # 64 MiB.
   # Default: 0      Variable: WHATNOT_RAFT_SNAPSHOT_BYTES      Flag: --raft.snapshotBytes=
   snapshotBytes: 0
 
-  # With more than about so many bytes in the log no requests are taken but those that make room: what keeps a node from
-  # running out of memory, or disk, when snapshots don't keep up. Counts towards the heap unless the log is on disk. Bytes,
-  # from 1048576 to 1099511627776, and at least three times snapshotBytes; 0 stands for an eighth of the heap, at most
-  # 512 MiB.
+  # The maximum size of the log, approximately. Above it, the leader accepts only requests that free resources or keep sessions alive. This
+  # protects the node's memory or disk if snapshots are too slow. The log is in the heap unless it is on disk.
+  # Bytes, from 1048576 to 1099511627776, and at least three times snapshotBytes. 0 means 1/8 of the heap, at most 512 MiB.
   # Default: 0      Variable: WHATNOT_RAFT_LOG_BYTES_MAX      Flag: --raft.logBytesMax=
   logBytesMax: 0
 
-  # After so many entries the nodes compare their states; one that differs from a majority has met a bug, or
-  # bad memory, and stops rather than serve what is wrong. The same on all nodes, or nothing is compared. A comparison
-  # costs each node as much as a snapshot. From 100 to 2147483647.
+  # The nodes compare their states after this number of entries. If a node differs from the majority, because of a bug or bad memory, it
+  # stops. The setting must be the same on all nodes, otherwise they compare nothing. A comparison costs each node as much as a snapshot.
+  # From 100 to 2147483647.
   # Default: 100000      Variable: WHATNOT_RAFT_DIGEST_ENTRIES      Flag: --raft.digestEntries=
   digestEntries: 100000
 
-# Whether this node comes to a cluster that is there, rather than found one: true or false. It starts with an empty data folder,
-# under a name and endpoints that no member has or had, and waits until it is added (whatnot member add). Under nodes stand
-# itself and at least one member then. It may stay true: a node that has joined once is that node. --join is short for it.
+# Set this to true if the node joins an existing cluster. Start it with an empty data folder, and a name and endpoints that no member has
+# ever had. Under nodes, list this node and at least one member. The node then waits until you add it with whatnot member add. You can leave
+# the setting true afterwards. The flag --join is short for --join=true.
 # Default: false      Variable: WHATNOT_JOIN      Flag: --join=
 join: false
 
+gossip:
+  # The endpoints of some other nodes, host:port, separated by commas. The node finds all other nodes through them, and joins their cluster
+  # automatically. Under nodes, list only this node. The first seed creates the cluster as soon as there are enough nodes. So list the same
+  # first seed on all nodes, also on that node itself, and keep its data folder.
+  # Default: empty      Variable: WHATNOT_GOSSIP_SEEDS      Flag: --gossip.seeds=
+  seeds: ""
+
+  # The number of voters. The cluster is created when this number of nodes has started. Further nodes are learners, and replace dead voters.
+  # The setting must be the same on all nodes. From 1 to 9; use an odd number.
+  # Default: 3      Variable: WHATNOT_GOSSIP_VOTERS      Flag: --gossip.voters=
+  voters: 3
+
 autopilot:
-  # A voter that has not answered the leader for so long is removed, and a learner that has caught up takes its place, if
-  # there is one. As with changes by hand, only while all other voters answer and remember. 0: never. Milliseconds,
-  # from 0 to 86400000.
+  # If a voter has not answered the leader for this time, the leader replaces it by a learner that has caught up. It does so only while all other
+  # voters answer and have their data. 0 means never, or ten minutes if gossip.seeds is set. Milliseconds, from 0 to 86400000.
   # Default: 0      Variable: WHATNOT_AUTOPILOT_DEAD_AFTER_MILLIS      Flag: --autopilot.deadAfterMillis=
   deadAfterMillis: 0
 
-# There is one flag besides that is no setting: --fresh has the node forget what its data folder says and found a new
-# cluster. Only for all nodes of a cluster whose state is gone anyway; see docs/operations.md.
+# The flag --fresh is not a setting. It deletes the node's data, and creates a new cluster. Use it only if you start all nodes of the cluster
+# with it; see docs/operations.md.

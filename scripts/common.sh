@@ -1,85 +1,154 @@
-# Sourced by the scripts beside it: where things are, and how to start Java.
+# Common functions of the scripts: folders, the build, and how to start Java.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 # Everything a local cluster keeps is below this one folder.
 cluster_dir=${WHATNOT_CLUSTER_DIR:-$root/target/cluster}
-
-die() {
-  echo "$*" >&2
-  exit 1
-}
-
-if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then
-  java=$JAVA_HOME/bin/java
-else
-  java=$(command -v java) || die "There is no java: install a JDK, 17 or newer, or set JAVA_HOME."
+# If there is none, the scripts find the cluster that the quickstart has left running.
+quickstart_dir=$root/target/quickstart-cluster
+if [ -z "${WHATNOT_CLUSTER_DIR:-}" ] && [ ! -f "$cluster_dir/nodes" ] && [ -f "$quickstart_dir/nodes" ] && [ "${1:-}" != up ]; then
+  cluster_dir=$quickstart_dir
 fi
 
-# The flags that newer JDKs want; older ones don't know them.
-jvm_flags() {
-  local version
-  version=$("$java" -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java.specification.version = //p')
-  case $version in
-    1.* | 9 | 10 | 11 | 12 | 13 | 14 | 15 | 16) die "Java $version is too old: 17 or newer is needed." ;;
-  esac
-  if [ "$version" -ge 24 ]; then
-    echo "--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
-  fi
+# The packaged programs start Java in the same way.
+. "$root/conf/package/bin/java.sh"
+
+# is_built STAMP FOLDER...: whether nothing in these folders has changed since the build that wrote the stamp.
+is_built() {
+  local stamp=$root/target/$1
+  shift
+  [ -f "$stamp" ] && [ -z "$(cd "$root" && find pom.xml "$@" \( -path '*/target' -o -path '*/node_modules' \) -prune -o -type f -newer "$stamp" -print -quit)" ]
 }
 
-# Builds what the scripts run, if it isn't there or something it is made of is newer. Whoever has it elsewhere says where
-# in WHATNOT_CLASS_PATH, and nothing is built.
+# Whether "./mvnw verify" or the like has made all programs, of what is in these folders now. The first module's jar is the oldest.
+is_packaged() {
+  local first last
+  first=$(ls -t "$root"/core/target/whatnot-core-*-SNAPSHOT.jar 2>/dev/null | head -n 1)
+  last=$(ls -t "$root"/client-sdk/samples/target/whatnot-samples-*.jar 2>/dev/null | head -n 1)
+  [ -n "$first" ] && [ "$last" -nt "$first" ] && [ -z "$(cd "$root" && find pom.xml "$@" \( -path '*/target' -o -path '*/node_modules' \) -prune -o -type f -newer "$first" -print -quit)" ]
+}
+
+# build STAMP ARGUMENT...: runs Maven with these arguments, without tests, and writes the stamp.
+build() {
+  local stamp=$root/target/$1 log=$root/target/build.log
+  shift
+  echo "Building. This takes some minutes, most of them the first time, when Maven downloads 300 MB of libraries." >&2
+  echo "To see the progress: tail -f $log" >&2
+  mkdir -p "$root/target"
+  touch "$stamp.started" # what is edited from now on may be missing in this build
+  if ! (cd "$root" && ./mvnw -B -ntp -DskipTests -Dspotless.check.skip "$@") >"$log" 2>&1; then
+    tail -n 40 "$log" >&2
+    die "The build failed; the whole log is $log"
+  fi
+  mv "$stamp.started" "$stamp"
+}
+
+# alone COMMAND...: waits until no other build runs in this folder, and runs the command. Two builds at the same time would break each other.
+# Systems without flock (macOS) don't wait.
+alone() {
+  mkdir -p "$root/target"
+  (
+    ! command -v flock >/dev/null || flock -n 9 || {
+      echo "Waiting until another build in this folder has ended ..." >&2
+      flock 9
+    }
+    "$@"
+  ) 9>"$root/target/build.lock"
+}
+
+# Whether the programs are built and up to date.
+is_there() {
+  is_built built core raft-node client-sdk || is_packaged core raft-node client-sdk
+}
+
+build_programs() {
+  ! is_there || return 0 # another process has built them while we waited
+  # Delete old versions. Don't overwrite jars: running nodes still have them open.
+  rm -rf "$root"/raft-node/target/{lib,*.jar} "$root"/client-sdk/{cli,samples}/target/{lib,*.jar}
+  build built package -pl '!conf/package' # its archive takes long, and no script uses it
+}
+
+# Builds the programs if they are missing or out of date. With WHATNOT_CLASS_PATH it builds nothing, and uses the programs there.
 ensure_built() {
   [ -z "${WHATNOT_CLASS_PATH:-}" ] || return 0
-  local stamp=$root/target/built
-  if [ -f "$stamp" ] && [ -z "$(find "$root/pom.xml" "$root"/core "$root"/raft-node "$root"/client-sdk \
-      -path '*/target' -prune -o -type f -newer "$stamp" -print -quit)" ]; then
-    return
+  if ! is_there; then
+    alone build_programs
   fi
-  echo "Building (the first time downloads what it needs) ..." >&2
-  mkdir -p "$root/target"
-  local log=$root/target/build.log
-  if ! (cd "$root" && ./mvnw -B -q -DskipTests -Dspotless.check.skip package) >"$log" 2>&1; then
-    tail -n 40 "$log" >&2
-    die "The build failed; all of it is in $log."
-  fi
-  touch "$stamp"
+  ensure_class_data
 }
 
-# The same with the tests that scripts run, and what those need.
+# The same for the tests that scripts run.
 ensure_tests_built() {
-  local stamp=$root/target/tests-built
-  if [ -f "$stamp" ] && [ -z "$(find "$root/pom.xml" "$root"/core "$root"/client-sdk \
-      -path '*/target' -prune -o -type f -newer "$stamp" -print -quit)" ]; then
-    return
-  fi
-  echo "Building (the first time downloads what it needs) ..." >&2
-  mkdir -p "$root/target"
-  local log=$root/target/build.log
-  if ! (cd "$root" && ./mvnw -B -q -DskipTests -Dspotless.check.skip -pl client-sdk -am package) >"$log" 2>&1; then
-    tail -n 40 "$log" >&2
-    die "The build failed; all of it is in $log."
-  fi
-  touch "$stamp"
+  is_built tests-built core client-sdk || alone build tests-built -pl client-sdk -am package
 }
 
 # The same for the tests of nodes.
 ensure_fault_tests_built() {
-  local stamp=$root/target/fault-tests-built
-  if [ -f "$stamp" ] && [ -z "$(find "$root/pom.xml" "$root"/core "$root"/raft-node "$root"/client-sdk \
-      -path '*/target' -prune -o -type f -newer "$stamp" -print -quit)" ]; then
-    return
+  is_built fault-tests-built core raft-node client-sdk ||
+    alone build fault-tests-built -pl core,client-sdk,raft-node \
+      test-compile dependency:build-classpath -Dmdep.outputFile=target/test-class-path
+}
+
+# The libraries that our programs use, without duplicates.
+library_jars() {
+  ls "$root"/raft-node/target/lib/*.jar "$root"/client-sdk/cli/target/lib/*.jar |
+    awk -F/ '$NF !~ /^whatnot-/ && !seen[$NF]++'
+}
+
+# The class path of all our programs. The libraries come first, because the class-data archive needs them there.
+class_path() {
+  if [ -n "${WHATNOT_CLASS_PATH:-}" ]; then
+    echo "$WHATNOT_CLASS_PATH"
+  else
+    { library_jars && ls "$root"/raft-node/target/{lib/whatnot-core,whatnot-raft-node}-*.jar \
+      "$root"/client-sdk/{cli/target/lib/whatnot-client-sdk,cli/target/whatnot-cli,samples/target/whatnot-samples}-*.jar; } |
+      paste -sd: -
   fi
-  echo "Building (the first time downloads what it needs) ..." >&2
-  mkdir -p "$root/target"
-  local log=$root/target/build.log
-  if ! (cd "$root" && ./mvnw -B -q -DskipTests -Dspotless.check.skip -pl core,client-sdk,raft-node \
-      test-compile dependency:build-classpath -Dmdep.outputFile=target/test-class-path) >"$log" 2>&1; then
-    tail -n 40 "$log" >&2
-    die "The build failed; all of it is in $log."
+}
+
+# Java starts faster with an archive of classes. Our archive contains the classes of the JDK and the libraries, so it stays valid when
+# our own code changes. This is the file for the current JDK and libraries.
+class_data() {
+  echo "$root/target/class-data/$({ cat "$jdk_release" && ls -lL "$java" $(library_jars); } | cksum | cut -d' ' -f1).jsa"
+}
+
+# The flag for the archive, if it exists. Java ignores an archive that does not match.
+class_data_flag() {
+  local archive
+  if [ -z "${WHATNOT_CLASS_PATH:-}" ]; then
+    archive=$(class_data)
+    [ ! -s "$archive" ] || echo "-XX:SharedArchiveFile=$archive"
   fi
-  touch "$stamp"
+}
+
+# Creates the archive, unless this has failed before. Runs a node and a client for a moment to record the classes that they load.
+ensure_class_data() {
+  local archive folder options='-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1'
+  [ -z "${WHATNOT_NO_CLASS_DATA:-}" ] || return 0
+  archive=$(class_data)
+  [ ! -e "$archive" ] || return 0
+  echo "Creating an archive of classes, so that nodes start faster. This happens only once ..." >&2
+  mkdir -p "$(dirname "$archive")"
+  folder=$(mktemp -d "$root/target/class-data/XXXXXX")
+  if (
+    export WHATNOT_NO_CLASS_DATA=yes # not again for these two
+    export WHATNOT_CLUSTER_DIR=$folder/cluster
+    unset WHATNOT_ENDPOINTS
+    trap '"$root/scripts/cluster" down' EXIT
+    WHATNOT_NODE_OPTS="$options -XX:DumpLoadedClassList=$folder/node" "$root/scripts/cluster" up 1 &&
+      WHATNOT_CLI_OPTS="$options -XX:DumpLoadedClassList=$folder/client" "$root/scripts/whatnot" --timeout 60 \
+        bench mixed --workers 4 --warm-up 0 --seconds 1
+  ) >"$folder/log" 2>&1 &&
+    # Newer JDKs number the classes, each list by itself: without the numbers the two lists can be one.
+    sed -E '/ (source|super): /d; s/ id: [0-9]+$//' "$folder/node" "$folder/client" | sort -u >"$folder/classes" &&
+    "$java" $(jvm_flags) -Xshare:dump -XX:SharedClassListFile="$folder/classes" -XX:SharedArchiveFile="$folder/archive" -Xmx256m \
+      -cp "$(library_jars | paste -sd: -)" >>"$folder/log" 2>&1; then
+    mv "$folder/archive" "$archive"
+    rm -rf "$folder"
+  else
+    : >"$archive" # an empty file means: don't use it, and don't try again
+    echo "The archive could not be created. Nodes start without it, but more slowly; see $folder/log" >&2
+  fi
 }
 
 fault_class_path() {
@@ -91,12 +160,13 @@ simulation_class_path() {
   echo "$classes:$root/core/target/test-classes:$root/core/target/classes:$root/client-sdk/target/test-lib/*"
 }
 
-node_class_path() {
-  echo "${WHATNOT_CLASS_PATH:-$root/raft-node/target/classes:$root/raft-node/target/lib/*}"
-}
-
-cli_class_path() {
-  echo "${WHATNOT_CLASS_PATH:-$root/client-sdk/cli/target/classes:$root/client-sdk/cli/target/lib/*}"
+# If the cluster was started with --secure, clients use the certificate of its administrator.
+use_local_certificates() {
+  if [ -d "$cluster_dir/certs" ] && [ -z "${WHATNOT_CLIENT_CA:-}" ]; then
+    export WHATNOT_CLIENT_CA=$cluster_dir/certs/ca.pem
+    export WHATNOT_CLIENT_CERT=${WHATNOT_CLIENT_CERT:-$cluster_dir/certs/admin.pem}
+    export WHATNOT_CLIENT_KEY=${WHATNOT_CLIENT_KEY:-$cluster_dir/certs/admin.key}
+  fi
 }
 
 # The endpoints of the local cluster, or nothing if there is none.

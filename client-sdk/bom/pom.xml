@@ -24,6 +24,10 @@
     <dependencies>
       <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-client-sdk</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-hessian</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-opentelemetry</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-testing</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-raft-node</artifactId><version>${project.version}</version></dependency>
 
       <!-- Of several managed versions the first wins, so the BOMs come first. -->

@@ -1,27 +1,33 @@
-# A node in a container. From the root of the project, after ./mvnw -DskipTests package:
+# The image of a node. Build it in the root folder of the project, after ./mvnw -DskipTests package:
 #
 #     docker build -t whatnot -f conf/container/Dockerfile .
 #
-# compose.yaml beside this file runs three of them. Any image with a Java runtime of 17 or newer may stand below it.
+# compose.yaml in this folder runs three nodes. You can use any base image with bash and Java 17 or newer.
 ARG BASE=eclipse-temurin:17-jre
 FROM ${BASE}
 
-COPY raft-node/target/lib/ raft-node/target/whatnot-raft-node-*.jar /opt/whatnot/lib/
+# ADD unpacks the archive.
+ADD conf/package/target/whatnot-*.tar.gz /opt/
+COPY conf/container/health /usr/local/bin/whatnot-health
+RUN ln -s /opt/whatnot-* /opt/whatnot && ln -s /opt/whatnot/bin/whatnot /opt/whatnot/bin/whatnot-node /usr/local/bin/ \
+  && /opt/whatnot/bin/prepare
 
-# What the node voted for has to survive the container: give it a volume, each node its own.
-RUN mkdir -p /var/lib/whatnot && chown 10001 /var/lib/whatnot
+# The node's votes must survive the container, so each node needs its own volume.
+RUN mkdir -p /var/lib/whatnot && chown 10001:10001 /var/lib/whatnot
 VOLUME /var/lib/whatnot
-USER 10001
+USER 10001:10001
 
-# Within a network of containers a node has to listen beyond loopback. There is no authentication: publish its ports to
-# nobody who must not do everything.
+# In a container network, a node must listen on all addresses. There is no authentication: everybody who can reach its ports has full
+# access. The heap is 70 % of the container's memory.
 ENV WHATNOT_DATA=/var/lib/whatnot \
     WHATNOT_LISTEN_CLIENT=0.0.0.0:7400 \
     WHATNOT_LISTEN_RAFT=0.0.0.0:7401 \
+    WHATNOT_LISTEN_HTTP=0.0.0.0:7402 \
     WHATNOT_INSECURE=true \
-    JAVA_TOOL_OPTIONS="-XX:MaxRAMPercentage=70 -XX:+ExitOnOutOfMemoryError"
-EXPOSE 7400 7401
+    WHATNOT_NODE_OPTS=-XX:MaxRAMPercentage=70
+EXPOSE 7400 7401 7402
+HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["whatnot-health"]
 
-# A node that is told to stop hands its leadership over first.
+# On SIGTERM, a leader hands over leadership before it stops.
 STOPSIGNAL SIGTERM
-ENTRYPOINT ["java", "-cp", "/opt/whatnot/lib/*", "io.whatnot.node.NodeMain"]
+ENTRYPOINT ["whatnot-node"]

@@ -1,4 +1,5 @@
-# Three nodes in containers. Clients within the network connect to n1:7400,n2:7400,n3:7400.
+# Three nodes in containers, with Prometheus and Grafana. Clients in the same container network connect to
+# n1:7400,n2:7400,n3:7400. On this machine, the console is at http://localhost:7402, and Grafana at http://localhost:3000.
 name: whatnot
 
 x-node: &node
@@ -14,6 +15,7 @@ services:
     <<: *node
     environment: {<<: *nodes, WHATNOT_NODE: n1}
     volumes: ["n1:/var/lib/whatnot"]
+    ports: ["127.0.0.1:7402:7402"]
   n2:
     <<: *node
     environment: {<<: *nodes, WHATNOT_NODE: n2}
@@ -23,4 +25,22 @@ services:
     environment: {<<: *nodes, WHATNOT_NODE: n3}
     volumes: ["n3:/var/lib/whatnot"]
 
-volumes: {n1: , n2: , n3: }
+  prometheus:
+    image: prom/prometheus:v3.5.0
+    restart: unless-stopped
+    volumes:
+      - ../monitoring/prometheus.yaml:/etc/prometheus/prometheus.yml:ro
+      - ../monitoring/alerts.yaml:/etc/prometheus/alerts.yaml:ro
+      - prometheus:/prometheus
+  # Everybody on this machine can view the dashboard. To change it, log in as admin.
+  grafana:
+    image: grafana/grafana:12.1.0
+    restart: unless-stopped
+    environment: {GF_AUTH_ANONYMOUS_ENABLED: "true"}
+    volumes:
+      - ../monitoring/grafana-datasource.yaml:/etc/grafana/provisioning/datasources/whatnot.yaml:ro
+      - ../monitoring/grafana-dashboards.yaml:/etc/grafana/provisioning/dashboards/whatnot.yaml:ro
+      - ../monitoring/dashboard.json:/var/lib/grafana/dashboards/whatnot.json:ro
+    ports: ["127.0.0.1:3000:3000"]
+
+volumes: {n1: , n2: , n3: , prometheus: }

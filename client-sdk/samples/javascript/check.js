@@ -1,7 +1,8 @@
-'use strict'; // Runs whatnot.js against the cluster of scripts/cluster, and kills the node that a client is connected to.
+'use strict'; // Runs small.js and whatnot.js against the cluster of scripts/cluster, and kills the node that a client is connected to.
 const assert = require('node:assert');
 const { execFileSync } = require('node:child_process');
 const { readFileSync } = require('node:fs');
+const { Session } = require('./small.js');
 const { Client } = require('./whatnot.js');
 
 const scripts = `${__dirname}/../../../scripts`;
@@ -14,8 +15,38 @@ const until = async (what, holds) => {
   console.log(`ok: ${what}`);
 };
 
+const small = async () => {
+  const ann = new Session(endpoints[0], 60000), bob = new Session(endpoints[1], 60000);
+  await Promise.all([ann.start(), bob.start()]);
+  await ann.put('small', '/greeting', 'hello');
+  assert.equal(await bob.get('small', '/greeting'), 'hello');
+  assert.equal(await bob.get('small', '/nothing'), undefined);
+
+  const first = await ann.lock('small', '/work');
+  await ann.put('small', '/work/1', 'done by ann', first);
+  await assert.rejects(bob.put('small', '/work/1', 'stolen'), { code: 'LOCKED' });
+  await assert.rejects(bob.lock('small', '/work', 50), { code: 'LOCK_TIMEOUT' });
+  let second;
+  const waiting = bob.lock('small', '/work').then((lease) => { second = lease; });
+  await ann.put('small', '/work/1', 'still by ann', first);
+  assert.equal(second, undefined);
+  await ann.unlock(first);
+  await waiting;
+  assert(bob.isHeld());
+  await bob.unlock(second);
+  await Promise.all([ann.close(), bob.close()]);
+  assert(!bob.isHeld());
+  for (let turn = 0; turn < 60; turn++) { // The push that a session has ended races with the answer to its close.
+    const session = new Session(endpoints[turn % endpoints.length], 60000);
+    await session.start();
+    await session.close();
+  }
+  console.log('ok: the small client');
+};
+
 process.exitCode = 1; // Unless all of it has run.
 (async () => {
+  await small();
   const ttl = 60000; // A busy machine may be without a leader for a while.
   const ann = new Client(endpoints, ttl), bob = new Client([...endpoints].reverse(), ttl);
   const seen = new Map();

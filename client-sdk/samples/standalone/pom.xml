@@ -8,6 +8,7 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <main>com.example.shop.Main</main>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -32,13 +33,27 @@
         <artifactId>exec-maven-plugin</artifactId>
         <version>3.6.4</version>
         <configuration>
-          <mainClass>com.example.shop.Main</mainClass>
+          <mainClass>${main}</mainClass>
         </configuration>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <!-- With a node of the cluster in the application: add -Pembedded to the command. -->
+      <id>embedded</id>
+      <properties>
+        <main>com.example.shop.Embedded</main>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.whatnot</groupId>
+          <artifactId>whatnot-raft-node</artifactId>
+          <version>0.1.0-SNAPSHOT</version>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <!-- The same under Spring Boot's choice of versions: add -Dspring-boot.version=4.2.0 to the command. -->
       <id>spring-boot</id>

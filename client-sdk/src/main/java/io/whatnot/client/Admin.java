@@ -2,91 +2,143 @@ package io.whatnot.client;
 
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Result;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * What operators do about what belongs to others. Taken only by nodes on the machine this runs on, else PERMISSION_DENIED:
- * connect to the node there, with {@link NamespaceManager.Builder#followLeader} off.
+ * Commands for operators. With access control they need the right ADMIN, else PERMISSION_DENIED. Without access control, a node
+ * accepts them only from its own machine: connect to that node, and set {@link NamespaceManager.Builder#followLeader} to false.
  */
 public interface Admin {
-    /** Ends a lease, or takes a waiting request out of line; its client is told. LEASE_LOST if there is neither. */
+    /** Ends a lease, or cancels a waiting request, and notifies its client. LEASE_LOST if there is neither. */
     void revoke(LeaseId lease) throws InterruptedException;
 
-    /** Ends a session and everything it owns; its client is told. INVALID_ARGUMENT if there is no such session. */
+    /** Ends a session and everything that it owns, and notifies its client. INVALID_ARGUMENT if the session does not exist. */
     void endSession(long session) throws InterruptedException;
 
     /**
-     * Removes a namespace with everything in it although others hold locks in it; they are told. In one revision if it is
-     * small enough for that, else in as many steps as it takes.
+     * Deletes a namespace with everything in it, even if other clients hold locks there, and notifies them. A large namespace is
+     * deleted in several steps.
      */
     void dropNamespace(String name) throws InterruptedException;
 
     /**
-     * Has deadlocks in a namespace cut, as they are unless switched off, or leaves them to the requests' own time-outs. One that
-     * goes over several namespaces is cut if it is so in any. Switching it on cuts those that stand: the youngest request of
-     * each fails. NO_SUCH_NAMESPACE if there is none of that name; UNSUPPORTED below feature level 8. {@link
-     * NamespaceManager#namespaces} tells how it is.
+     * Enables or disables deadlock detection for a namespace; it is enabled by default. If it is disabled, requests in a deadlock
+     * wait until they time out. A deadlock across several namespaces is broken if detection is enabled in one of them. When you
+     * enable it, the cluster breaks existing deadlocks: the youngest request of each fails. NO_SUCH_NAMESPACE if the namespace
+     * does not exist; UNSUPPORTED below feature level 8. {@link NamespaceManager#namespaces} returns the current setting.
      */
     void deadlockBreak(String namespace, boolean on) throws InterruptedException;
 
     /**
-     * All that a session holds and waits for, in all namespaces, by the order of its requests: since when, and of those that wait
-     * their place in line and what is in their way. INVALID_ARGUMENT if there is no such session. A thousand at a time, or
-     * fewer, so that what a session with more than that has is told of several revisions, of which the last is named. A
-     * read like others, which every client may make.
+     * All sessions, in the order in which they were opened, with their client, their end, and the number of their leases and waiting
+     * requests. The client reads a thousand at a time, so a longer list consists of several revisions. Works from any machine; with
+     * access control only for administrators, else PERMISSION_DENIED.
+     */
+    List<Result.SessionView> sessions(Consistency consistency) throws InterruptedException;
+
+    /**
+     * The leases and waiting requests of a session, in all namespaces, in the order of the requests. Waiting requests have their
+     * position in the queue and what blocks them. INVALID_ARGUMENT if the session does not exist. The client reads at most a
+     * thousand at a time. So a longer list consists of several revisions, and the result has the last one. Every client may call
+     * this.
      */
     Result.SessionTrace sessionTrace(long session, Consistency consistency) throws InterruptedException;
 
-    /** All settings of the cluster, linearizably, and how much of the limits is used where that is known. */
+    /** All settings of the cluster, linearizably, and how much of each limit is used, where this is known. */
     List<Result.SettingView> settings() throws InterruptedException;
 
-    /** Changes settings, by name, all of them or none; of those that are on or off to 1 or 0. */
+    /** Changes settings, by name: all of them, or none if one is invalid. For settings that are on or off, use 1 and 0. */
     void changeSettings(Map<String, Long> settings) throws InterruptedException;
 
     /**
-     * Raises the feature level of the cluster, for good: from then on commands may do what needs that level, and nodes whose
-     * software does not support it stop. UNSUPPORTED, naming them, if some node doesn't now or can't be asked;
-     * INVALID_ARGUMENT if the cluster is at a higher one. {@link NodeStatus} tells at which it is, and what nodes support.
+     * Raises the feature level of the cluster. It can't be lowered again, and older nodes that do not support it stop.
+     * UNSUPPORTED, with the names of the nodes, if a node does not support the level or does not answer; INVALID_ARGUMENT if the
+     * cluster has a higher level. {@link NodeStatus} has the cluster's level, and the levels that the nodes support.
      */
     void raiseLevel(int level) throws InterruptedException;
 
-    /** The members of the cluster, as the node that is asked knows them. Answers even without a leader. */
+    /**
+     * Writes a backup of the cluster: settings; namespaces with their elements, pools and pruning policies; and, with access control,
+     * roles and their users. It contains no ephemeral elements, locks, claims, sessions or passwords. The elements of each namespace are
+     * from one revision; its pools and policies are read just before. Flushes the stream, but does not close it.
+     *
+     * <p>The backup has a JSON object in each line. It contains values and names of users, so keep it secret.
+     *
+     * @return the number of saved objects, by kind
+     * @throws WhatnotException PERMISSION_DENIED if this client may not read everything; VIEW_EXPIRED if writing a namespace took
+     *     longer than a minute
+     */
+    Map<String, Long> backup(OutputStream out) throws IOException, InterruptedException;
+
+    /**
+     * Restores a backup into this cluster, which may be new and empty. Overwrites existing data, and deletes nothing. Ttls start again.
+     * Checks the whole file before it changes anything. If it fails, you can run it again. It leaves out what it can't write because of
+     * locks, permissions or existing children, and reports this. Settings come last; until then, limits that are in the way are raised.
+     *
+     * @param file a file of {@link #backup}
+     * @throws IllegalArgumentException if the file is not a complete backup; the message names the line
+     * @throws WhatnotException if the cluster refuses a line, which the message names. All lines before it are restored, and perhaps
+     *     some after it
+     */
+    Restored restore(Path file) throws IOException, InterruptedException;
+
+    /**
+     * The result of a restore.
+     *
+     * @param counts the number of restored objects, by kind
+     * @param notes texts about data that was left out, with the reason and the solution
+     * @param complete false if a part of the backup was left out because it can't be written; the notes name it
+     */
+    record Restored(Map<String, Long> counts, List<String> notes, boolean complete) {
+        public Restored {
+            counts = Collections.unmodifiableMap(new LinkedHashMap<>(counts));
+            notes = List.copyOf(notes);
+        }
+    }
+
+    /** The members of the cluster, from the state of the node that answers. Works without a leader. */
     List<Member> members() throws InterruptedException;
 
     /**
-     * Adds a node as a voter: first as a learner, and when it has caught up, as a voter, so that a slow one is in nobody's
-     * way. It has to run, started to join, with an empty data folder. All changes of members return when they are
-     * committed, and take as long as catching up does: give {@link NamespaceManager.Builder#requestTimeout} a minute or more.
-     * What is so already is done; one that was broken off may be asked for again. They are put off, and at last refused,
-     * while another voter than the one concerned does not answer or has not caught up after losing its memory.
+     * Adds a node as a voter. It is a learner until it has caught up, so a slow node does not delay the cluster. Before the call,
+     * start the node with an empty data folder and {@code --join}.
      *
-     * @param raft where other nodes reach it, host:port
+     * <p>All changes of members return when they are committed, which may take as long as a new node needs to catch up. So set
+     * {@link NamespaceManager.Builder#requestTimeout} to a minute or more. You can safely repeat a change. While another voter
+     * does not answer, or has lost its state and has not caught up, the leader delays a change, and refuses it after some time.
+     *
+     * @param raft the endpoint of the node for other nodes, host:port
      */
     void addMember(String raft) throws InterruptedException;
 
-    /** Adds a node as a learner: it has everything, serves clients, and is not asked for its vote. As {@link #addMember}. */
+    /** Adds a node as a learner: it has all data and serves clients, but does not vote. See {@link #addMember}. */
     void addLearner(String raft) throws InterruptedException;
 
-    /** Makes a learner a voter, when it has caught up. Members are named by their name or their endpoint for nodes. */
+    /** Makes a learner a voter, when it has caught up. You can use a member's name or its endpoint for nodes. */
     void promote(String member) throws InterruptedException;
 
-    /** Removes a member, which then stops. Its name and its endpoint for nodes are not to be used for another one. */
+    /** Removes a member, which then stops. Its name and its endpoint for nodes can't be used again. */
     void removeMember(String member) throws InterruptedException;
 
-    /** Puts another node in the place of a voter, dead or alive. The other is a learner, or as with {@link #addMember}. */
+    /** Replaces a voter, dead or alive, by a learner or a new node. See {@link #addMember} for new nodes. */
     void replaceMember(String member, String by) throws InterruptedException;
 
-    /** Has that voter lead. Returns when it does. */
+    /** Makes a voter the leader. Returns when it is the leader. */
     void transferLeadership(String to) throws InterruptedException;
 
     /**
      * A member.
      *
-     * @param name its name; its endpoint for nodes if that is not known yet
-     * @param endpoint where clients reach it; empty if that is not known yet
-     * @param raft where other nodes reach it
-     * @param role voter, learner, or "not a member now" of a node that only the settings name
+     * @param name its name, or its endpoint for nodes if the name is not known yet
+     * @param endpoint its endpoint for clients; empty if it is not known yet
+     * @param raft its endpoint for nodes
+     * @param role voter, learner, or "not a member now" for a node that is only in the settings
      */
     record Member(String name, String endpoint, String raft, String role) {}
 }

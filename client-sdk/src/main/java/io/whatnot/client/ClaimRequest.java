@@ -8,68 +8,77 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A claim to be asked for. Immutable; each method that describes it gives another, each that asks sends one request. Which
- * pool serves it is settled when the cluster has it.
+ * A request for slots of a semaphore pool. Immutable: methods that set an option return a new request. Each call that acquires
+ * sends one request. The cluster chooses the pool when it receives the request.
  */
 public interface ClaimRequest {
-    /** Until that long after the grant, or after the last {@link LeaseContext#renew}: 100 ms to a day. */
+    /** The claim ends after this time, from the grant or from the last {@link LeaseContext#renew}: 100 ms to a day. */
     ClaimRequest ttl(Duration ttl);
 
-    /** To be given up when not granted in that time: 0 to a day, which is the default. */
+    /** The maximum time to wait: 0 to a day. Default: a day. */
     ClaimRequest waitTimeout(Duration timeout);
 
-    /** Shown to those who are kept waiting: at most 256 characters. */
+    /** A text that waiting clients see: at most 256 characters. */
     ClaimRequest label(String label);
 
-    /** For that owner, who may wait once. Default: of blocking calls the calling thread, of others one of its own. */
+    /**
+     * The owner of the claim; an owner has at most one waiting request. Default: the calling thread for blocking calls, a new
+     * owner for asynchronous ones.
+     */
     ClaimRequest owner(String owner);
 
-    /** To be told, once, when the request has to wait, and behind whom. What it throws is logged. */
+    /**
+     * A listener that is called once if the request has to wait, with its position in the queue and what blocks it. Its
+     * exceptions are logged.
+     */
     ClaimRequest onQueued(Consumer<QueuePosition> listener);
 
     /**
-     * Asks, and waits.
+     * Acquires the slots, and waits for them.
      *
-     * @throws LockTimeoutException if it was not granted in time
-     * @throws WhatnotException if it was refused, NO_SUCH_POOL and CLAIM_TOO_LARGE among others, or no answer came
-     * @throws InterruptedException if interrupted; the request is withdrawn
+     * @throws LockTimeoutException if they were not granted in time
+     * @throws WhatnotException if the cluster refused the request, with NO_SUCH_POOL or CLAIM_TOO_LARGE for example, or did not
+     *     answer
+     * @throws InterruptedException if interrupted; the request is cancelled
      */
     SemaphoreClaim acquire() throws InterruptedException;
 
     /**
-     * Asks, and does not wait for others.
+     * Acquires the slots if they are free, without waiting for other clients.
      *
-     * @throws WhatnotException if it was refused for another reason than a lack of slots, or no answer came
-     * @throws InterruptedException if interrupted; the request is withdrawn
+     * @throws WhatnotException if the cluster refused the request for another reason, or did not answer
+     * @throws InterruptedException if interrupted; the request is cancelled
      */
     Optional<SemaphoreClaim> tryAcquire() throws InterruptedException;
 
     /**
-     * Asks. The caller has to end the claim. Completing the future, by {@code cancel} or {@code orTimeout} for example,
-     * withdraws the request.
+     * Acquires the slots without blocking. The caller must release the claim. To cancel the request, complete the future first,
+     * with {@code cancel} or {@code orTimeout} for example.
      */
     CompletableFuture<SemaphoreClaim> acquireAsync();
 
     /**
-     * Asks, waits, runs the body in this thread, and releases when the body has ended. Interrupts it if the claim is lost.
+     * Acquires the slots, runs the body in this thread, and releases the slots. Interrupts the body if the claim is lost.
      *
-     * @throws Exception what {@link #acquire}, {@link LeaseContext#call} or the body throw
+     * @throws Exception the exceptions of {@link #acquire}, {@link LeaseContext#call} and the body
      */
     <T extends @Nullable Object> T call(ClaimBody<T> body) throws Exception;
 
-    /** Asks for the claim and runs the body on the executor, as {@link LeaseRequest#callAsync} does. */
+    /** Acquires the slots and runs the body on the executor, like {@link LeaseRequest#callAsync}. */
     <T extends @Nullable Object> CompletableFuture<T> callAsync(Executor executor, ClaimBody<T> body);
 
     /**
-     * What is done under a claim.
+     * The work under a claim.
      *
-     * @param <T> what it returns
+     * @param <T> the type of its result
      */
     @FunctionalInterface
     interface ClaimBody<T extends @Nullable Object> {
-        /** Does it.
+        /**
+         * Does the work.
          *
-         * @throws Exception whatever goes wrong */
+         * @throws Exception if the work fails
+         */
         T run(SemaphoreClaim claim) throws Exception;
     }
 }

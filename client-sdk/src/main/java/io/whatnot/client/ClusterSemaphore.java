@@ -3,19 +3,23 @@ package io.whatnot.client;
 import java.time.Duration;
 
 /**
- * The slots of a pool as users of {@code java.util.concurrent.Semaphore} expect permits: they are of nobody in particular, and
- * any thread may release what another has acquired. Safe for use by many threads.
+ * A semaphore pool with the methods of {@code java.util.concurrent.Semaphore}. Permits have no owner: any thread may release
+ * permits that another thread has acquired. Safe for use by many threads.
  *
- * <p>What is different: it is fair, also where one only tries. There are as many permits as the pool has slots, for all
- * processes together, and a client
- * releases no more than it has acquired for that path, through this object or another. Permits that were acquired together go back to
- * the pool together, once as many as that have been released. A thread that acquires more than there are, with nobody to
- * release any, waits: deadlocks are not looked for, since anybody may release. And permits can be <b>lost</b>, as every lease
- * can: when the session ends, or an operator ends the claim. Then others may have them, before they are released here, which
- * {@link #release} tells; {@link SemaphorePool#claim} is for those who need to know in time.
+ * <p>There are some differences:
+ * <ul>
+ * <li>The semaphore is always fair, also for {@code tryAcquire}.
+ * <li>All processes together have as many permits as the pool has slots. A client can't release more permits of a path than it
+ * has acquired.
+ * <li>Permits that were acquired together return to the pool together, when all of them have been released.
+ * <li>There is no deadlock detection, because any thread may release permits. If you acquire more permits than there are, and no
+ * thread releases any, you wait until the time-out.
+ * <li>Permits can be <b>lost</b>, when the session ends, or an operator ends the claim. Other clients may then get them, and
+ * {@link #release} throws an exception. If your code must know this earlier, use {@link SemaphorePool#claim}.
+ * </ul>
  *
- * <p>All methods throw {@link WhatnotException} when the cluster refuses: NO_SUCH_POOL if there is none, CLAIM_TOO_LARGE if it
- * has fewer slots; or does not answer.
+ * <p>All methods throw {@link WhatnotException} if the cluster refuses the request, with NO_SUCH_POOL if there is no pool and
+ * CLAIM_TOO_LARGE if it has fewer slots, or if it does not answer.
  */
 public interface ClusterSemaphore {
     /** Acquires a permit, and waits for it. */
@@ -23,18 +27,21 @@ public interface ClusterSemaphore {
         acquire(1);
     }
 
-    /** Acquires so many permits, all at once, and waits for them. */
+    /** Acquires this number of permits, all together, and waits for them. */
     void acquire(int permits) throws InterruptedException;
 
-    /** The same, and when interrupted goes on waiting; the thread is interrupted when it returns. */
+    /**
+     * Acquires permits like {@link #acquire(int)}, but continues to wait if interrupted. The thread's interrupt status is then
+     * set on return.
+     */
     void acquireUninterruptibly(int permits);
 
-    /** Acquires a permit if there is one and nobody waits for it. */
+    /** Acquires a permit if one is free and no other request waits. */
     default boolean tryAcquire() throws InterruptedException {
         return tryAcquire(1, Duration.ZERO);
     }
 
-    /** Acquires so many permits, all at once, within that time: 0 to a day. */
+    /** Acquires this number of permits, all together, within this time: 0 to a day. */
     boolean tryAcquire(int permits, Duration atMost) throws InterruptedException;
 
     /** Releases a permit. */
@@ -43,13 +50,13 @@ public interface ClusterSemaphore {
     }
 
     /**
-     * Releases so many permits.
+     * Releases this number of permits.
      *
-     * @throws IllegalStateException if fewer are acquired; none is released then
+     * @throws IllegalStateException if this client has fewer permits; none is released then
      * @throws LeaseLostException if some of them were lost before; all are released
      */
     void release(int permits);
 
-    /** How many permits the pool has left, linearizably; 0 if more are in use than it has. */
+    /** The number of free permits, linearizably; 0 if more are in use than the pool has. */
     long availablePermits() throws InterruptedException;
 }

@@ -6,16 +6,16 @@ import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Transaction;
 import io.whatnot.core.model.Value;
 
-/** What a {@link TransactionRequest} may ask to hold. Paths that break a rule are a PathException. */
+/** The conditions of a {@link TransactionRequest}. The methods throw a PathException for an invalid path. */
 public final class Compare {
     private Compare() {}
 
-    /** The element is registered and holds that value: the same bytes of the same content type. */
+    /** The element has this value: the same bytes and the same content type. */
     public static Transaction.Compare value(String path, Value value) {
         return new Transaction.Compare.ValueIs(AbsolutePath.parse(path), value);
     }
 
-    /** The element has that version; 0: it is not registered. */
+    /** The element has this version; 0 means that it is not registered. */
     public static Transaction.Compare version(String path, long version) {
         return new Transaction.Compare.VersionIs(AbsolutePath.parse(path), version);
     }
@@ -35,12 +35,12 @@ public final class Compare {
         return new Transaction.Compare.Registered(AbsolutePath.parse(path), false);
     }
 
-    /** The lease is held, as the servers know. */
+    /** The lease is held, according to the cluster. */
     public static Transaction.Compare held(LeaseContext lease) {
         return held(lease.id());
     }
 
-    /** The lease of that name, of whatever session, is held. */
+    /** The lease with this id is held; it may belong to any session. */
     public static Transaction.Compare held(LeaseId lease) {
         return new Transaction.Compare.Held(lease);
     }

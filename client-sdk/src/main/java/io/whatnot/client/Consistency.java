@@ -1,11 +1,11 @@
 package io.whatnot.client;
 
-/** How new what a read returns is. */
+/** How new the result of a read must be. */
 public enum Consistency {
-    /** As of some moment between the call and its answer. Costs a round among the servers. */
+    /** The latest state, at some moment between the call and its answer. Costs an extra round trip between the nodes. */
     LINEARIZABLE,
-    /** At least as new as everything this client has seen or done. Usually costs nothing besides the way there. */
+    /** At least as new as everything that this client has read or written. Usually as fast as {@link #NODE}. */
     SESSION,
-    /** Whatever the server that is asked has. */
+    /** The state of the node that answers, which may be old. */
     NODE
 }

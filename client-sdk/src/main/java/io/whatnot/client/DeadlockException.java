@@ -5,9 +5,9 @@ import io.whatnot.core.model.Result.Detail;
 import java.util.List;
 
 /**
- * A lock was refused because waiting for it would never have ended: its owner holds what others wait for, directly or
- * through others, who hold what it asked for. Exact: nobody is told so who could have been granted the lock without
- * somebody giving up something first. Nothing that the owner holds is lost; release it, and begin again.
+ * The cluster refused a lock because of a deadlock: this owner already holds a lock that other clients wait for, directly or
+ * through others, and they hold the lock that it has requested. Without this exception, all of them would wait forever. The owner
+ * keeps its locks. To solve the deadlock, release them and start again.
  */
 public final class DeadlockException extends WhatnotException {
     private static final long serialVersionUID = 1L;
@@ -20,14 +20,14 @@ public final class DeadlockException extends WhatnotException {
         this.deadlock = deadlock;
     }
 
-    /** How many wait for each other. */
+    /** The number of owners in the cycle. */
     public int length() {
         return deadlock.length();
     }
 
     /**
-     * Who wants what, and which lease is in its way; first the request that was refused, then that of the lease's owner, and
-     * so on. The first few where it is long.
+     * The cycle: each entry has a request and the lease that blocks it. It starts with the refused request, followed by the
+     * request of the lease's owner, and so on. A long cycle is shortened.
      */
     public List<Detail.Wait> cycle() {
         return deadlock.cycle();

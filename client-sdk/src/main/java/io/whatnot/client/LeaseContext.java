@@ -10,67 +10,67 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease that was granted: the right to what it covers, until it is released or lost. Any thread may ask, renew and
- * release.
+ * A granted lease. It is held until it is released or lost. Any thread may check, renew and release it.
  *
- * <p>What {@link #isHeld} and its like say is proven: from when requests were sent and from the cluster time in their
- * answers it follows that the servers have not ended the lease yet. No wall clock is involved, and a client that is cut
- * off gives up before they do.
+ * <p>{@link #isHeld}, {@link #remaining} and {@link #ensureHeld} are safe: they return that the lease is held only if the servers
+ * can't have ended it yet. The client knows this from the times at which it sent its requests, and from the cluster time in the
+ * answers. So a client that has lost its connection gives up the lease before the servers do, independent of its wall clock.
  */
 public interface LeaseContext extends AutoCloseable {
-    /** Its name in the cluster. */
+    /** The id of the lease in the cluster. */
     LeaseId id();
 
-    /** What it locks. */
+    /** The paths that it locks. */
     List<Target> targets();
 
-    /** Its fencing token, for resources outside the cluster: one that remembers the highest refuses stale holders. */
+    /** The fencing token, for resources outside the cluster. A resource that stores the highest token can refuse former holders. */
     Token token();
 
-    /** Whether it can be proven to be held now. Local and cheap. Never true again once false. */
+    /** Whether the lease is certainly held now. Sends no request. Once it has returned false, it never returns true again. */
     boolean isHeld();
 
-    /** For how much longer it can be proven to be held as things are; zero if it can't. Local and cheap. */
+    /**
+     * The time for which the lease is certainly held, without further answers from the cluster; zero if it may have ended. Sends
+     * no request.
+     */
     Duration remaining();
 
     /**
-     * Returns if the lease can be proven to be held for at least that long. Local and cheap.
+     * Returns if the lease is certainly held for at least this time. Sends no request.
      *
-     * @throws LeaseLostException if not
+     * @throws LeaseLostException if it may end earlier
      */
     void ensureHeld(Duration margin);
 
     /**
-     * Moves the deadline of a lease with a ttl to that ttl from now. Does nothing to one that lives with its session.
+     * Extends a lease with a ttl: the ttl starts again now. Does nothing for a lease without a ttl.
      *
-     * @throws LeaseLostException if it has ended
+     * @throws LeaseLostException if the lease has ended
      * @throws WhatnotException if no answer comes in time
      * @throws InterruptedException if interrupted
      */
     void renew() throws InterruptedException;
 
-    /** The same without waiting. */
+    /** Like {@link #renew}, without blocking. */
     CompletableFuture<Void> renewAsync();
 
-    /** Completes, once, when the lease is lost; never if it is released first. What has completed it never returns. */
+    /** Completes when the lease is lost. Never completes if the lease is released before. A lost lease never comes back. */
     CompletableFuture<LossReason> lost();
 
     /**
-     * Runs the body in this thread and interrupts it at the moment the lease is lost. The lease stays as it is when the
-     * body returns.
+     * Runs the body in this thread, and interrupts it if the lease is lost. Does not release the lease.
      *
-     * @throws LeaseLostException if the lease is not held to begin with, or was lost while the body ran and the body
-     *     threw because of that, or ended otherwise after it
-     * @throws Exception what the body throws
+     * @throws LeaseLostException if the lease was not held at the start, or was lost while the body ran
+     * @throws Exception the exceptions of the body
      */
     <T extends @Nullable Object> T call(Callable<T> body) throws Exception;
 
-    /** Ends the lease and tells when the cluster knows. Ending it again does nothing. */
+    /** Releases the lease. Completes when the cluster has confirmed it. A second call does nothing. */
     CompletableFuture<Void> releaseAsync();
 
     /**
-     * Ends the lease. Does nothing if it has ended. Waits for the cluster to know, but no longer than the lease can last,
-     * and not at all in an interrupted thread; never throws.
+     * Releases the lease. Does nothing if it has ended. Waits until the cluster has confirmed it, but not longer than the lease
+     * can last, and not at all in an interrupted thread. Never throws an exception.
      */
     @Override
     void close();

@@ -2,7 +2,7 @@ package io.whatnot.client;
 
 import io.whatnot.core.model.ErrorCode;
 
-/** A lease is not held any more, or can't be proven to be for as long as was asked. */
+/** A lease is no longer held, or may end earlier than required. */
 public final class LeaseLostException extends WhatnotException {
     private static final long serialVersionUID = 1L;
 
@@ -14,7 +14,7 @@ public final class LeaseLostException extends WhatnotException {
         this.reason = reason;
     }
 
-    /** Why. */
+    /** The reason. */
     public LossReason reason() {
         return reason;
     }

@@ -10,94 +10,118 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A lease to be asked for. Immutable; each method that describes it gives another, each that asks sends one request.
- */
+/** A request for a lease. Immutable: methods that set an option return a new request. Each call that acquires sends one request. */
 public interface LeaseRequest {
-    /** Everything below the path too, existing or not yet. Of several targets, all of them. */
+    /**
+     * Also locks everything below the path, including elements that do not exist yet. With several targets, this applies to all
+     * of them.
+     */
     LeaseRequest prefix();
 
-    /** With others that ask for the same, keeping out only those that want it for themselves. Of several, all. */
+    /**
+     * Shares the lock with other requests that are also shared. It still excludes requests that are not shared. With several
+     * targets, this applies to all of them.
+     */
     LeaseRequest shared();
 
-    /** Until that long after the grant, or after the last {@link LeaseContext#renew}: 100 ms to a day. */
+    /**
+     * The lease ends after this time, from the grant or from the last {@link LeaseContext#renew}: 100 ms to a day. Default: the
+     * lease lasts as long as the session.
+     */
     LeaseRequest ttl(Duration ttl);
 
-    /** To be given up when not granted in that time: 0 to a day, which is the default. */
+    /** The maximum time to wait: 0 to a day. Default: a day. */
     LeaseRequest waitTimeout(Duration timeout);
 
-    /** Shown to those who are kept waiting: at most 256 characters. */
+    /** A text that waiting clients see: at most 256 characters. */
     LeaseRequest label(String label);
 
-    /** For that owner. Default: of blocking calls the calling thread, of others an owner of its own. */
+    /** The owner of the lease. Default: the calling thread for blocking calls, a new owner for asynchronous ones. */
     LeaseRequest owner(String owner);
 
-    /** To be told, once, when the request has to wait, and behind whom. What it throws is logged. */
+    /**
+     * A listener that is called once if the request has to wait, with its position in the queue and what blocks it. Its
+     * exceptions are logged.
+     */
     LeaseRequest onQueued(Consumer<QueuePosition> listener);
 
     /**
-     * Asks, and waits.
+     * Acquires the lease, and waits for it.
      *
      * @throws LockTimeoutException if it was not granted in time
-     * @throws WhatnotException if it was refused; UNAVAILABLE or TIMEOUT if no answer came within the request time-out, or within
-     *     the wait time-out if that is shorter and not 0; SESSION_EXPIRED if the session ended meanwhile
-     * @throws InterruptedException if interrupted; the request is withdrawn
+     * @throws WhatnotException if the cluster refused the request; UNAVAILABLE or TIMEOUT if no answer came within the request
+     *     time-out, or within the wait time-out if that is shorter and not 0; SESSION_EXPIRED if the session ended
+     * @throws InterruptedException if interrupted; the request is cancelled
      */
     LeaseContext acquire() throws InterruptedException;
 
     /**
-     * Asks, and does not wait for others.
+     * Acquires the lease if it is free, without waiting for other clients.
      *
-     * @throws WhatnotException if it was refused for another reason than somebody's being in the way, or no answer came
-     * @throws InterruptedException if interrupted; the request is withdrawn
+     * @throws WhatnotException if the cluster refused the request for another reason than a conflict, or did not answer
+     * @throws InterruptedException if interrupted; the request is cancelled
      */
     Optional<LeaseContext> tryAcquire() throws InterruptedException;
 
     /**
-     * Asks. The caller has to end the lease. Completing the future, by {@code cancel} or {@code orTimeout} for example,
-     * withdraws the request. Completing a future that was derived from this one does not; {@link #composeAsync} is safer.
+     * Acquires the lease without blocking. The caller must release the lease. To cancel the request, complete the future first,
+     * with {@code cancel} or {@code orTimeout} for example. Completing a future that was derived from this one does not cancel
+     * the request, so {@link #composeAsync} is safer.
      */
     CompletableFuture<LeaseContext> acquireAsync();
 
     /**
-     * Asks, waits, runs the body in this thread, and releases when the body has ended. Interrupts it if the lease is
-     * lost, as {@link LeaseContext#call} does.
+     * Acquires the lease, runs the body in this thread, and releases the lease. Interrupts the body if the lease is lost, like
+     * {@link LeaseContext#call}.
      *
-     * @throws Exception what {@link #acquire}, {@link LeaseContext#call} or the body throw
+     * @throws Exception the exceptions of {@link #acquire}, {@link LeaseContext#call} and the body
      */
     <T extends @Nullable Object> T call(LeaseBody<T> body) throws Exception;
 
     /**
-     * Asks for the lease, runs the body on the executor once it is granted, and releases the lease when the body has ended.
-     * The body is interrupted if the lease is lost, or if the caller completes the future first, by {@code cancel} or
-     * {@code orTimeout} for example. The lease is also released if the executor refuses or discards the body; a discarded
-     * body is found by the garbage collector, which may take a while.
+     * Acquires the lease, runs the body on the executor, and releases the lease. The body is interrupted if the lease is lost, or
+     * if the caller completes the future first, with {@code cancel} or {@code orTimeout} for example. The lease is also released
+     * if the executor refuses or discards the body. The client notices a discarded body only by garbage collection, which may
+     * take a while.
      */
     <T extends @Nullable Object> CompletableFuture<T> callAsync(Executor executor, LeaseBody<T> body);
 
     /**
-     * Asks for the lease, calls the function once it is granted, and releases the lease when the stage that the function returns
-     * has ended, or at once if there is none. If the caller completes the future first, by {@code cancel} or {@code orTimeout}
-     * for example, a request that waits is withdrawn; a stage that has begun keeps the lease until it has ended.
+     * Acquires the lease, calls the function, and releases the lease when the stage that the function returns has completed. If
+     * the caller completes the future first, with {@code cancel} or {@code orTimeout} for example, a waiting request is
+     * cancelled. If the function has already returned a stage, the lease is kept until that stage has completed.
      */
     <T extends @Nullable Object> CompletableFuture<T> composeAsync(
             Function<LeaseContext, ? extends CompletionStage<T>> body);
 
     /**
-     * What is done under a lease.
+     * The work under a lease.
      *
-     * @param <T> what it returns
+     * @param <T> the type of its result
      */
     @FunctionalInterface
     interface LeaseBody<T extends @Nullable Object> {
-        /** Does it.
+        /**
+         * Does the work.
          *
-         * @throws Exception whatever goes wrong */
+         * @throws Exception if the work fails
+         */
         T run(LeaseContext lease) throws Exception;
 
-        /** The same as a callable. */
+        /** This work as a callable. */
         default Callable<T> under(LeaseContext lease) {
             return () -> run(lease);
         }
+    }
+
+    /** Work under a lease, without a result. */
+    @FunctionalInterface
+    interface LeaseTask {
+        /**
+         * Does the work.
+         *
+         * @throws Exception if the work fails
+         */
+        void run(LeaseContext lease) throws Exception;
     }
 }

@@ -5,7 +5,7 @@ import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result.Detail;
 import java.util.List;
 
-/** A lock was not granted in the time its request was ready to wait. Nothing is held and nothing waits any more. */
+/** A lock was not granted within the wait time-out. The request has ended: it holds no lock and no longer waits. */
 public final class LockTimeoutException extends WhatnotException {
     private static final long serialVersionUID = 1L;
 
@@ -17,12 +17,12 @@ public final class LockTimeoutException extends WhatnotException {
         this.blocked = blocked;
     }
 
-    /** The place in line the request had at the end, from 1. */
+    /** The last position of the request in the queue, from 1. */
     public long position() {
         return blocked.position();
     }
 
-    /** The first few of those that were in its way at the end. */
+    /** The holders and requests that blocked this request at the end; a long list is shortened. */
     public List<Blocker> blockedBy() {
         return blocked.blockers();
     }

@@ -2,14 +2,14 @@ package io.whatnot.client;
 
 /** Why a lease was lost. */
 public enum LossReason {
-    /** It could not be proven any more that it is held: no answer came in time to know otherwise. */
+    /** The client did not get an answer in time, so the lease may have ended. */
     UNPROVEN,
-    /** Its ttl ran out. */
+    /** Its ttl has passed. */
     EXPIRED,
-    /** Its session ended: the client was not heard of for too long, or an operator ended it. */
+    /** Its session has ended: the cluster did not hear from the client for too long, or an operator ended the session. */
     SESSION_ENDED,
     /** An operator ended it. */
     REVOKED,
-    /** The cluster lost its memory, and what was held could not be reclaimed. */
+    /** The cluster lost its memory, and the client could not reclaim the lease. */
     MEMORY_LOST
 }

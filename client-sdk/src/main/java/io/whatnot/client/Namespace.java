@@ -10,6 +10,8 @@ import io.whatnot.core.model.Value;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,60 +19,111 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 
 /**
- * A tree of elements with its own locks and watches. Cheap; nothing is sent until it is used, and by default first use
- * makes the namespace.
+ * A tree of elements with its own locks and watches. Creating this object sends no request. By default, the first use creates the
+ * namespace in the cluster.
  *
- * <p>Blocking methods wait at most the manager's request timeout for an answer. They throw {@link WhatnotException} when
- * refused or left without one, {@link io.whatnot.core.model.PathException} for a path that breaks a rule, and
- * InterruptedException, upon which the outcome is unknown. Asynchronous ones complete exceptionally with the same.
+ * <p>Blocking methods wait for an answer at most for the manager's request time-out. They throw {@link WhatnotException} if the
+ * cluster refuses the request or does not answer, {@link io.whatnot.core.model.PathException} for an invalid path, and
+ * InterruptedException. After an interrupt, the outcome is unknown. Asynchronous methods complete with the same exceptions.
  */
 public interface Namespace {
     /** Its name. */
     String name();
 
-    /** A place in the tree, whether or not anything is there. */
+    /** A path in this namespace. The element need not exist. */
     PathElement element(String path);
 
-    /** A place in the tree, whether or not anything is there. */
+    /** A path in this namespace. The element need not exist. */
     PathElement element(AbsolutePath path);
 
     // ---- locks
 
-    /** A lease on an element, to be described further. */
+    /** A request for a lease on an element. Set its options, and call {@code acquire}, for example. */
     LeaseRequest lease(String path);
 
-    /** A lease on several targets at once, granted in one step or waiting as a whole: 1 to 16, no path twice. */
+    /** A request for a lease on 1 to 16 targets with different paths. The cluster grants all of them in one step. */
     LeaseRequest leaseAll(Target... targets);
 
     /**
-     * An element's lock as users of j.u.c. expect it: of the thread that locks it, re-entrant, kept until that thread unlocks
-     * it or its session ends. Fair. {@code lock} and its like throw {@link WhatnotException} when the cluster refuses, with
-     * {@link DeadlockException} rather than waiting for ever, or does not answer; {@code unlock} throws {@link
-     * LeaseLostException} if the lock was lost meanwhile. A {@link Lock} can't tell of that in time: {@link
-     * LeaseContext#call} interrupts what it protects. Conditions are not supported.
+     * The lock of an element, as a {@code java.util.concurrent.locks.Lock}. It belongs to the thread that locks it, is re-entrant
+     * and fair, and is held until this thread unlocks it or the session ends. {@code lock} and similar methods throw {@link
+     * WhatnotException} if the cluster refuses or does not answer, and {@link DeadlockException} in a deadlock. {@code unlock}
+     * throws {@link LeaseLostException} if the lock was lost before. If your code must know this earlier, use {@link
+     * LeaseContext#call}, which interrupts it. Conditions are not supported.
      */
     Lock lock(String path);
 
     /**
-     * The same for many readers or one writer. A thread that reads may begin to write, and waits until it is alone; of two
-     * that try so at once one gets {@link DeadlockException}, and has to unlock what it reads. A thread that writes may begin
-     * to read, and then stop writing. A writer that waits keeps out readers who come after it.
+     * Like {@link #lock}, for many readers or one writer. A reader may also acquire the write lock, and waits until there are no
+     * other readers. If two readers try this at the same time, one of them gets {@link DeadlockException} and must release its
+     * read lock. A writer may also acquire the read lock, and then release the write lock. Later readers wait behind a waiting
+     * writer.
      */
     ReadWriteLock readWriteLock(String path);
 
     /**
-     * Who holds and who waits for what has to do with the path, or with PREFIX with anything at or below it: up to 1,000 of
-     * either kind, fewer if their paths are long; {@link Result.Locks#more} says whether there are others.
+     * The leases and waiting requests that conflict with the path, or with PREFIX with any path at or below it. At most 1,000 of
+     * each, or fewer if their paths are long; {@link Result.Locks#more} is true if the list is incomplete.
      */
     Result.Locks locks(String path, Scope scope) throws InterruptedException;
 
-    /** A semaphore pool, whether or not there is one: to be made, looked at, and claimed of. */
+    /** The same with this consistency. With {@link Consistency#NODE} it works without a leader. */
+    Result.Locks locks(String path, Scope scope, Consistency consistency) throws InterruptedException;
+
+    /** The semaphore pool of a path. Use it to create, resize, describe and claim the pool. The pool need not exist. */
     SemaphorePool pool(String path);
 
-    /** The slots of the pool that serves the path as j.u.c. has permits; how it differs, {@link ClusterSemaphore} says. */
+    /**
+     * The pools of the namespace, in the order of their paths, linearizably. A very long list needs several requests; a pool that is
+     * created or removed meanwhile may be missing.
+     */
+    List<Result.PoolView> pools() throws InterruptedException;
+
+    /**
+     * The pool that serves the path, as a semaphore. {@link ClusterSemaphore} lists the differences to {@code
+     * java.util.concurrent.Semaphore}.
+     */
     ClusterSemaphore semaphore(String path);
 
-    /** Who waits for whom at the path, or with PREFIX at or below it: {@link #locks} as a graph. */
+    /**
+     * The pool at this path, as a semaphore. The first use creates the pool with this size. An existing pool keeps its size: to
+     * change it, call {@code pool(path).resize(size)}. If the cluster loses the pool with its memory, the next use creates it
+     * again. Keep the object: the first use of each object sends an extra request.
+     */
+    ClusterSemaphore semaphore(String path, long size);
+
+    /**
+     * A limit on how often all processes together do something; see {@link RateLimiter} for its guarantees. Keep the object: its
+     * callers share requests. Use the same limit in all processes. If limits differ, during a deployment for example, each
+     * process gets permits by its own limit, and they count for its own period.
+     *
+     * @param path an element that is used for nothing else; the cluster counts the permits in its children
+     * @param permits the limit, at least 1
+     * @param period 100 ms to ten years
+     */
+    RateLimiter rateLimiter(String path, int permits, Duration period);
+
+    /** A latch for all processes. It opens when they have counted it down this number of times. */
+    ClusterLatch latch(String path, long count);
+
+    /**
+     * Runs a job once for each scheduled time, although all processes call this method. The first caller runs the job. The others
+     * wait until it has ended, and one of them runs it if the first caller fails or dies. Afterwards, the element at the path has
+     * the time of the last run. Jobs with this time or an earlier time do not run again.
+     *
+     * <p>"Once" means one successful run: if a process dies after the job and before the cluster has recorded it, the job runs
+     * again. The job is interrupted if its lease is lost, like in {@link LeaseContext#call}.
+     *
+     * @param due the scheduled time, which must be the same in all processes; not the current time
+     * @return whether this call ran the job
+     * @throws Exception the exceptions of the job, or of the request for the lease
+     */
+    boolean runOnce(String path, Instant due, LeaseRequest.LeaseTask job) throws Exception;
+
+    /** An election at a path, in which clients choose one leader. */
+    Leadership leadership(String path);
+
+    /** The result of {@link #locks} as a graph of waiting requests. */
     WaitForGraph waitForGraph(String path, Scope scope) throws InterruptedException;
 
     // ---- elements
@@ -81,124 +134,162 @@ public interface Namespace {
     /** Registers an element and its missing parents. */
     CompletableFuture<Revision> registerAsync(String path, Put how);
 
-    /** Registers a child of that parent under a name of its own, and all missing parents; later ones sort behind it. */
+    /** Registers a child with a unique name, and all missing parents. Later names sort after earlier ones. */
     PathElement registerUnique(String parent) throws InterruptedException;
 
-    /** Registers a child under a name of its own, with a value; of {@code how} the owner and the lease count. */
+    /** Registers a child with a unique name and a value. Of the options in {@code how}, only the owner and the lease are used. */
     PathElement registerUnique(String parent, Value value, Put how) throws InterruptedException;
 
-    /** Registers a child under a name of its own, with a value; of {@code how} the owner and the lease count. */
+    /** Registers a child with a unique name and a value. Of the options in {@code how}, only the owner and the lease are used. */
     CompletableFuture<PathElement> registerUniqueAsync(String parent, Value value, Put how);
 
-    /** Gives an element a value, registering it and its missing parents if need be. */
+    /** Writes the value of an element. Registers the element and its missing parents if necessary. */
     Result.Written put(String path, Value value) throws InterruptedException;
 
-    /** Gives an element a value, registering it and its missing parents if need be. */
+    /** Writes the value of an element. Registers the element and its missing parents if necessary. */
     Result.Written put(String path, Value value, Put how) throws InterruptedException;
 
-    /** Gives an element a value, registering it and its missing parents if need be. */
+    /** Writes the value of an element. Registers the element and its missing parents if necessary. */
     CompletableFuture<Result.Written> putAsync(String path, Value value, Put how);
 
-    /** What is registered there, linearizably. */
+    /** The element at a path, linearizably; empty if there is none. */
     Optional<ElementView> get(String path) throws InterruptedException;
 
-    /** What is registered there. */
+    /** The element at a path; empty if there is none. */
     Optional<ElementView> get(String path, Consistency consistency) throws InterruptedException;
 
-    /** What is registered there. */
+    /** The element at a path; empty if there is none. */
     CompletableFuture<Optional<ElementView>> getAsync(String path, Consistency consistency);
 
-    /** Whether anything is registered there, linearizably. */
+    /** Whether an element is registered at the path, linearizably. */
     boolean exists(String path) throws InterruptedException;
 
-    /** The deepest registered element at or above the path, linearizably; never nothing, for the root always is. */
+    /** The deepest registered element at or above the path, linearizably. There is always one, because the root exists. */
     PathElement closest(String path) throws InterruptedException;
 
     /** The registered children of an element, in order, all from one revision. */
     List<ElementView> children(String path) throws InterruptedException;
 
+    /**
+     * The first registered children of an element whose names begin so, in order and without their values: for suggestions, for example. Costs two short
+     * reads, however many children there are.
+     *
+     * @param beginning what the names begin with; empty for all
+     * @param limit how many at most, 1 to 1,000
+     */
+    List<ElementView> children(String path, String beginning, int limit, Consistency consistency)
+            throws InterruptedException;
+
     /** Everything registered below an element, in the order of paths, all from one revision. */
     List<ElementView> subtree(String path) throws InterruptedException;
 
-    /** Ends the registration of an element that has no children. */
+    /** Deletes an element without children. */
     Revision delete(String path) throws InterruptedException;
 
-    /** Ends the registration of an element that has no children. */
+    /** Deletes an element without children. */
     Revision delete(String path, Put how) throws InterruptedException;
 
-    /** Ends the registration of an element that has no children. */
+    /** Deletes an element without children. */
     CompletableFuture<Revision> deleteAsync(String path, Put how);
 
-    /** Deletes an element and everything below it, in one revision; refused if that makes more than 10,000 events. */
+    /**
+     * Deletes an element and everything below it, in one revision. The cluster refuses this if it would create more than 10,000
+     * events.
+     */
     Result.Deleted deleteRecursive(String path, Put how) throws InterruptedException;
 
-    /** Deletes an element and everything below it in as many steps as it takes; tells how many were deleted. */
+    /** Deletes an element and everything below it, in several steps if necessary. Returns the number of deleted elements. */
     long deleteTree(String path) throws InterruptedException;
 
     /**
-     * A transaction, to be described further: compares, and then several operations at once, all or nothing. Clusters that
-     * run, or ran when they were founded, nodes of older versions may refuse it: UNSUPPORTED, until their feature level is
-     * raised to 5.
+     * A transaction: compares and operations that take effect together or not at all. Needs feature level 5, else UNSUPPORTED. A
+     * cluster that was created by older nodes may have a lower level.
      */
     TransactionRequest transact();
 
     // ---- pruning
 
     /**
-     * Sets the policy by which idle elements are pruned, for the path and everything below that has no nearer policy; it
-     * replaces the path's own. An element counts as idle from now on at the earliest, so nothing goes sooner than that.
-     * Nothing need be registered there, and the policy stays when that is pruned. Locks that others hold at or below the path
-     * forbid it. Clusters that run, or ran when they were founded, nodes of older versions may refuse it: UNSUPPORTED, until
-     * their feature level is raised to 7.
+     * Sets the policy for idle elements at the path and below it, except where there is a nearer policy. Replaces the path's own
+     * policy. Idle time counts at the earliest from now on. The element need not exist, and the policy stays when the element is
+     * pruned. Fails with LOCKED if other owners hold locks at the path or below it. Needs feature level 7, else UNSUPPORTED. A
+     * cluster that was created by older nodes may have a lower level.
      */
     Revision prunePolicy(String path, Prune policy) throws InterruptedException;
 
-    /** The same without waiting. */
+    /** Like {@link #prunePolicy}, without blocking. */
     CompletableFuture<Revision> prunePolicyAsync(String path, Prune policy);
 
-    /** Takes the policy of a path away, so that the one above is in force again, if there is one. */
+    /** Removes the policy of a path. The next policy above applies again, if there is one. */
     Revision removePrunePolicy(String path) throws InterruptedException;
 
-    /** The same without waiting. */
+    /** Like {@link #removePrunePolicy}, without blocking. */
     CompletableFuture<Revision> removePrunePolicyAsync(String path);
 
     /**
-     * The policies that were set in the namespace, in the order of their paths, linearizably. Where their paths are so long that
-     * they take more than one answer, one that is set or taken away meanwhile may be among them or not.
+     * The policies of the namespace, in the order of their paths, linearizably. A very long list needs several requests; a policy
+     * that changes meanwhile may be missing.
      */
     List<Result.PolicyView> prunePolicies() throws InterruptedException;
 
     /**
-     * Keeps an element, and what it lies below, from being pruned for as long as if it had been changed now; changes nothing
-     * of it. NO_SUCH_ELEMENT if it is not registered. No lock forbids it.
+     * Restarts the idle time of an element and its parents, as if the element had been changed now. Does not change the element,
+     * and works even if it is locked. NO_SUCH_ELEMENT if it does not exist.
      */
     void touch(String path) throws InterruptedException;
 
-    /** The same without waiting. */
+    /** Like {@link #touch}, without blocking. */
     CompletableFuture<Void> touchAsync(String path);
 
     // ---- as a whole
 
     /**
-     * Writes all registered elements but ephemeral ones as they were at one revision, each as a JSON object in a line of
-     * its own. Locks and pruning policies don't travel. Flushes; does not close.
+     * Writes all elements at one revision, each as a JSON object on its own line. Leaves out ephemeral elements, locks and
+     * pruning policies. Flushes the stream, but does not close it.
      *
-     * @return how many
-     * @throws WhatnotException VIEW_EXPIRED if writing took longer than the cluster keeps that revision, a minute
+     * @return the number of elements
+     * @throws WhatnotException VIEW_EXPIRED if writing took longer than a minute, for which the cluster keeps that revision
      */
     long exportTo(OutputStream out) throws IOException, InterruptedException;
 
     /**
-     * Puts what {@link #exportTo} wrote, some at a time. A ttl begins anew. What is there already is written over. When
-     * something can't be read or put the rest is left out; the message names the line.
+     * Writes the elements of {@link #exportTo} into this namespace, and overwrites existing ones. Ttls start again. Stops at the
+     * first line that can't be read or written, and names it in the message. All lines before it were written, and perhaps some
+     * after it.
      *
-     * @return how many
+     * @return the number of elements
      * @throws IllegalArgumentException if a line can't be read
      */
     long importFrom(InputStream in) throws IOException, InterruptedException;
 
+    /**
+     * Registers an ephemeral element, and keeps it as long as this client runs, even if the client needs a new session. Use it to
+     * register an instance of a service, for example. Waits until the element exists.
+     *
+     * @throws WhatnotException if the element can't be put; then nothing is kept
+     * @throws InterruptedException if interrupted; then nothing is kept
+     */
+    KeptElement keep(String path, Value value) throws InterruptedException;
+
+    /** Like {@link #keep}, without blocking. To stop, complete the future first, with {@code cancel} for example. */
+    CompletableFuture<KeptElement> keepAsync(String path, Value value);
+
     // ---- watches
 
-    /** A watch of an element, to be described further. */
+    /** A watch of a path. Set its options, and call {@code start}. */
     WatchRequest watch(String path);
+
+    /**
+     * A copy of all values below a path in this process, which follows every change: {@code ns.cache("/config", Value::text)}.
+     * Waits until it contains all current values. The path need not exist.
+     *
+     * @param parser converts each value
+     * @throws WhatnotException if the cluster refuses the watch; UNAVAILABLE if no node could be reached within the request
+     *     time-out
+     * @throws InterruptedException if interrupted
+     */
+    <V> SubtreeCache<V> cache(String path, SubtreeCache.Parser<V> parser) throws InterruptedException;
+
+    /** Like {@link #cache}, without blocking. To close the cache, complete the future first, with {@code cancel} for example. */
+    <V> CompletableFuture<SubtreeCache<V>> cacheAsync(String path, SubtreeCache.Parser<V> parser);
 }

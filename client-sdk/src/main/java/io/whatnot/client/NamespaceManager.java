@@ -1,101 +1,242 @@
 package io.whatnot.client;
 
 import io.whatnot.client.internal.ManagerBuilder;
+import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Tracing;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A client's presence in a cluster: one session, kept alive as long as this is open, which owns whatever leases and
- * ephemeral elements are taken through it. Make one and share it; it is safe for any number of threads.
+ * A client of a cluster. It has one session, which owns all leases and ephemeral elements of this client, and keeps it alive
+ * until you close the manager. Create one manager and share it; it is safe for use by many threads.
  */
 public interface NamespaceManager extends AutoCloseable {
-    /** A whole cluster of one inside this process, over the same code: for tests and small tools. Nothing outlives it. */
+    /** A cluster with one node inside this process, for tests and small tools. Its data ends with the process. */
     static NamespaceManager local() {
         return builder().local();
     }
 
     /**
-     * A client of the cluster that has a node at any of these endpoints. Returns at once; it connects by itself, and again
-     * whenever it has to.
+     * Creates a client of a cluster. Returns at once; the client connects in the background, and reconnects when necessary.
      *
-     * @param endpoints {@code host:port,host:port}
-     * @throws IllegalArgumentException if that is not what they are
+     * @param endpoints the endpoints of one or more nodes, {@code host:port,host:port}
+     * @throws IllegalArgumentException if an endpoint is invalid
      */
     static NamespaceManager connect(String endpoints) {
         return builder().connect(endpoints);
     }
 
-    /** A manager to be described further. */
+    /** Creates a manager with options. */
     static Builder builder() {
         return new ManagerBuilder();
     }
 
-    /** The namespace of that name. Sends nothing. */
+    /** The namespace with this name. Sends no request. */
     Namespace namespace(String name);
+
+    /**
+     * The namespace with this name, in the cluster or in the memory of this manager. In both, locks also work between the threads
+     * of this manager.
+     */
+    Namespace namespace(String name, Accuracy accuracy);
 
     /** All namespaces, linearizably. */
     List<Result.NamespaceView> namespaces() throws InterruptedException;
 
-    /** What each node known to this client says of itself, or why it says nothing. Needs no leader. */
-    List<NodeStatus> nodes() throws InterruptedException;
+    /** The status of each node that this client knows, or why it did not answer within 3 s. Works without a leader. */
+    default List<NodeStatus> nodes() throws InterruptedException {
+        return nodes(Duration.ofSeconds(3));
+    }
 
-    /** Makes a namespace; NAMESPACE_EXISTS if there is one. */
+    /** Like {@link #nodes()}, with another time to wait, for busy machines for example. */
+    List<NodeStatus> nodes(Duration wait) throws InterruptedException;
+
+    /** Creates a namespace; NAMESPACE_EXISTS if it exists. */
     void createNamespace(String name) throws InterruptedException;
 
-    /** Removes a namespace with everything in it, in as many steps as it takes; LOCKED while others hold locks in it. */
+    /** Deletes a namespace with everything in it, in several steps if necessary; LOCKED while other clients hold locks in it. */
     void dropNamespace(String name) throws InterruptedException;
 
-    /** What operators do. Taken only by nodes on the machine this runs on. */
+    /** Whether the cluster serves this client. The first call opens the session, and reports that there is none yet. */
+    Health health();
+
+    /**
+     * Commands for operators. The cluster accepts them only from administrators or, without access control, from the machine of a
+     * node.
+     */
     Admin admin();
 
-    /** Ends the session, and thereby everything it owns, and all watches. Waits a little for the cluster to know. */
+    /** Users, roles and permissions, in a cluster with access control. */
+    Access access();
+
+    /** Ends all watches, and the session with everything that it owns. Waits a short time for the cluster's confirmation. */
     @Override
     void close();
 
-    /** How a manager is to be. */
+    /** Options of a manager. */
     interface Builder {
-        /** What this client calls itself; others see it, and events bear it. Default: the process id. */
+        /** The name of this client, which other clients see in events and queues. Default: the process id and the host. */
         Builder name(String name);
 
-        /** The cluster it expects; nodes of another refuse it. Default: any. */
+        /** The expected name of the cluster; nodes of other clusters refuse the client. Default: any. */
         Builder cluster(String name);
 
-        /** How long the session outlives the last that was heard of this client: 1 s to 1 h, default 10 s. */
+        /** How long the cluster keeps the session when it does not hear from this client: 1 s to 1 h, default 10 s. */
         Builder sessionTtl(Duration ttl);
 
-        /** How long a request may go without an answer before it fails: default 30 s. Waiting for a lock comes on top. */
+        /** How long a request may take before it fails: default 30 s. The time to wait for a lock is added. */
         Builder requestTimeout(Duration timeout);
 
-        /** By how much the rates of this machine's clock and a leader's may differ, in parts of 1: default 0.01. */
+        /**
+         * The maximum difference between the speeds of this machine's clock and a leader's clock, as a fraction: default 0.01,
+         * which is 1 %.
+         */
         Builder drift(double drift);
 
         /**
-         * Whether requests go straight to the leader, wherever that is; or to the endpoints given alone, whose nodes pass
-         * them on, which takes a hop more. Default: true.
+         * Whether the client connects to the leader. If false, it connects only to the given endpoints, whose nodes forward its
+         * requests; this takes longer. Default: true.
          */
         Builder followLeader(boolean follow);
 
         /**
-         * Is told when the cluster has lost its memory and re-formed, and what has become of the leases; on a
-         * thread of the client's. Default: nobody.
+         * A listener for losses of the cluster's memory. It is called when the client has recovered, and gets the leases that
+         * were kept and lost. Runs on a thread of the client.
          */
         Builder onRecovered(Consumer<Recovered> listener);
 
         /**
-         * Is told when the session has ended although the client was not closed: the cluster did not hear of this client for
-         * longer than the session's ttl, say, or an operator ended the session. All leases are lost then, and the ephemeral
-         * elements are deleted, at the latest when its ttl has passed. The next request opens a new session; a listener that puts ephemeral
-         * elements again does that. It should put them without {@code ifAbsent}, for the old ones may still be there.
-         * Runs on a thread of the client's. Default: nobody.
+         * A listener for lost sessions. It is called when the session has ended although the client is open, for example because
+         * the cluster did not hear from the client for longer than the session's ttl, or because an operator ended the session.
+         *
+         * <p>All leases are then lost. The cluster deletes the ephemeral elements, at the latest when the ttl has passed. The
+         * next request opens a new session. If the listener puts ephemeral elements again, it should not use {@code ifAbsent},
+         * because the old ones may still exist. Runs on a thread of the client.
          */
         Builder onSessionLost(Consumer<LossReason> listener);
 
-        /** Connects to a cluster. */
+        /** Encrypts all connections, and checks the nodes' certificates. Default: no encryption. */
+        Builder tls(Tls tls);
+
+        /** The client's credentials, if it does not use a certificate; needs {@link #tls}. Default: none. */
+        Builder credentials(Credentials credentials);
+
+        /**
+         * A logger for this manager. So several managers can log to different places, and an application needs no backend for
+         * SLF4J. Each message begins with the name of the class that logs it.
+         *
+         * <p>Code that managers share with nodes still logs by SLF4J: the timer, the files for TLS, and the network libraries. So
+         * does a node in this process, of {@link #withRaft} or {@link #local}.
+         *
+         * @param logger any thread may call it, even while other threads of the manager wait. So it must return soon, and must
+         *     not use the manager. Its exceptions are logged by SLF4J. Default: SLF4J, with a logger for each class
+         */
+        Builder withLogger(System.Logger logger);
+
+        /**
+         * Traces requests that the application sends within its own spans, through the nodes and back. The module {@code
+         * whatnot-opentelemetry} has a {@link Tracing} for OpenTelemetry. The span of a request for a lock ends with the cluster's
+         * first answer, even if the request then waits for the lock. Default: no tracing.
+         */
+        Builder withTracing(Tracing tracing);
+
+        /**
+         * Connects to a cluster.
+         *
+         * @throws IllegalArgumentException if an endpoint is invalid, or a file for TLS can't be read
+         */
         NamespaceManager connect(String endpoints);
 
-        /** Makes a cluster of one in this process. */
+        /** Creates a cluster with one node inside this process. */
         NamespaceManager local();
+
+        /**
+         * Runs a node in this process, so that the application's instances form the cluster. Needs the module {@code
+         * whatnot-raft-node} on the class path. Call {@link #build} at the end.
+         */
+        Builder withRaft(Raft raft);
+
+        /**
+         * Lets the node find the other instances through some of them. The first seed creates the cluster as soon as there are
+         * enough instances. So use the same first seed on all instances, also on that instance itself. Later instances join
+         * automatically.
+         *
+         * @param seeds the endpoints of one or more instances, {@code host:port}, as in their {@link Raft#node}. They need not
+         *     run yet
+         */
+        Builder withGossip(String... seeds);
+
+        /**
+         * Enables access control: unknown users have no access. Needs {@link Raft#tls}, and for this manager {@link #tls} with a
+         * certificate, or {@link #credentials}. Use the same names on all instances.
+         *
+         * @param administrators the first administrators; {@link NamespaceManager#access} adds other users
+         */
+        Builder withAcls(String... administrators);
+
+        /**
+         * A listener for audit records: changes, denied changes and logins that the node of {@link #withRaft} applies or refuses.
+         * Needs {@link #withAcls}. Runs on a thread of the node, one call at a time. If it blocks for too long, it misses
+         * records, and then gets their number.
+         */
+        Builder onAudit(Consumer<AuditRecord> listener);
+
+        /**
+         * Lets the node of {@link #withRaft} log each step of each queue of locks and claims, by the logger {@code
+         * whatnot.queue}. Use it to find out why requests waited. Default: off.
+         */
+        Builder withTrace();
+
+        /**
+         * Limits how many leases clients may request per second, in the whole cluster. The cluster refuses further requests with
+         * RATE_LIMITED. The client retries them until the request's time is over. Call this method once for each kind of limit.
+         * Default: the cluster's setting, which is no limit at first.
+         *
+         * <p>This option and the next two change settings of the cluster, in the background, and again after a loss of its
+         * memory. If this fails, the client logs a warning and keeps trying. Use the same options on all instances: if they
+         * differ, the instance that starts last wins. Removing an option does not change the setting. With {@link #withAcls}, the
+         * client needs the rights of an administrator.
+         *
+         * @param each what the limit applies to
+         * @param perSecond the rate, up to a million; 0 for no limit
+         * @param burst the maximum number of requests at once after a pause, up to a million; 0 for the same number as perSecond
+         */
+        Builder withRateLimit(LeasesOfEach each, int perSecond, int burst);
+
+        /** What a limit of {@link #withRateLimit} applies to. */
+        enum LeasesOfEach {
+            /** All clients with the same name together: see {@link #name}. */
+            CLIENT_NAME,
+            /** Each session. */
+            SESSION,
+            /** Each path, for all clients together; without the paths below it. */
+            PATH
+        }
+
+        /**
+         * Enables or disables deadlock detection in each namespace that this manager uses, soon after the first use. If it is
+         * disabled, requests in a deadlock wait until they time out. Creates the namespace if necessary. Default: the cluster's
+         * setting, which is enabled at first. See {@link #withRateLimit}.
+         */
+        Builder withDeadlockBreak(boolean on);
+
+        /**
+         * Sets a policy for idle elements at a path, in each namespace that this manager uses, soon after the first use, like
+         * {@link Namespace#prunePolicy}. Call it once for each path. If other clients hold locks there, the client tries again.
+         * Default: no change. See {@link #withRateLimit}.
+         */
+        Builder withPruning(String path, Prune policy);
+
+        /**
+         * Starts the node of {@link #withRaft}, and connects to it and to the other nodes. Returns before the cluster has
+         * started; the first requests wait for it. Closing the manager stops the node.
+         *
+         * @throws IllegalArgumentException if settings are wrong; the message lists all of them
+         * @throws IllegalStateException without {@link #withRaft}, or without its module
+         * @throws java.io.UncheckedIOException if the node's folder or its ports can't be used
+         */
+        NamespaceManager build();
     }
 }

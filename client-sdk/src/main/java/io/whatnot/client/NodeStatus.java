@@ -5,22 +5,22 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a node says of itself.
+ * The status of a node.
  *
- * @param endpoint where it was asked
- * @param problem why it did not answer; empty if it did, and then everything else is told
- * @param cluster its cluster
+ * @param endpoint the endpoint that was asked
+ * @param problem the reason if the node did not answer; otherwise empty, and all other fields are set
+ * @param cluster the name of its cluster
  * @param node its name
- * @param role leader, follower, learner, electing; rejoining: back without its log and not a voter yet; joining: waits to be
- *     added
- * @param leader where clients reach the leader, as far as it knows
- * @param term Raft's
- * @param appliedIndex how many entries of the log it has applied, about
- * @param revision how new its state is
- * @param version of its software
- * @param level the cluster's feature level, as far as it knows; 0 if it is too old to say
- * @param levelMax the newest feature level that its software supports; likewise
- * @param counts how much there is of everything, and what it has counted since it started, by name
+ * @param role leader, follower, learner, electing; rejoining: restarted without its log, and not a normal voter yet; joining:
+ *     waits to be added
+ * @param leader the leader's endpoint for clients, if the node knows it
+ * @param term the Raft term
+ * @param appliedIndex the last log entry that it has applied, approximately
+ * @param revision the revision of its state
+ * @param version its software version
+ * @param level the cluster's feature level, as far as it knows; 0 for very old versions
+ * @param levelMax the newest feature level that it supports; 0 for very old versions
+ * @param counts numbers of elements, sessions and so on, and the counters since its start, by name
  */
 public record NodeStatus(
         String endpoint,

@@ -6,16 +6,16 @@ import io.whatnot.core.model.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operation of a {@link TransactionRequest}: what the method of {@link Namespace} of the same name does, on the same
- * conditions and under the same locks. The owner is the transaction's. Paths that break a rule are a PathException.
+ * An operation of a {@link TransactionRequest}. It works like the method of {@link Namespace} with the same name, with the same
+ * conditions and locks. The owner is that of the transaction. The methods throw a PathException for an invalid path.
  *
- * @param kind what is done
- * @param path where
- * @param value what is to be held there; null where nothing is written
- * @param how on what condition, under which lease, for how long: as far as that counts for its kind
+ * @param kind the kind of operation
+ * @param path the path
+ * @param value the value to write; null if the operation writes none
+ * @param how the condition, the lease and the ttl, where the operation supports them
  */
 public record Op(Kind kind, AbsolutePath path, @Nullable Value value, Put how) {
-    /** What is done. */
+    /** The kinds of operations. */
     public enum Kind {
         /** See {@link Op#get}. */
         GET,
@@ -33,7 +33,7 @@ public record Op(Kind kind, AbsolutePath path, @Nullable Value value, Put how) {
 
     public Op {
         if (how.owner() != null) {
-            throw new IllegalArgumentException("an operation has no owner of its own; give the transaction one");
+            throw new IllegalArgumentException("an operation can't have an owner; set the owner of the transaction");
         }
     }
 
@@ -46,12 +46,12 @@ public record Op(Kind kind, AbsolutePath path, @Nullable Value value, Put how) {
         return new Op(Kind.GET, path, null, Put.with());
     }
 
-    /** Gives an element a value: {@link Result.Written}. */
+    /** Writes an element's value: {@link Result.Written}. */
     public static Op put(String path, Value value) {
         return put(path, value, Put.with());
     }
 
-    /** Gives an element a value: {@link Result.Written}. */
+    /** Writes an element's value: {@link Result.Written}. */
     public static Op put(String path, Value value, Put how) {
         return new Op(Kind.PUT, path, value, how);
     }
@@ -61,27 +61,30 @@ public record Op(Kind kind, AbsolutePath path, @Nullable Value value, Put how) {
         return register(path, Put.with());
     }
 
-    /** Registers an element and its missing parents: {@link Result.Done}; of {@code how} the lease counts. */
+    /** Registers an element and its missing parents: {@link Result.Done}. Of the options in {@code how}, only the lease is used. */
     public static Op register(String path, Put how) {
         return new Op(Kind.REGISTER, path, null, how);
     }
 
-    /** Registers a child under a name of its own, which {@link Result.Registered} tells. */
+    /** Registers a child with a unique name, which is in {@link Result.Registered}. */
     public static Op registerUnique(String parent, Value value) {
         return registerUnique(parent, value, Put.with());
     }
 
-    /** Registers a child under a name of its own, which {@link Result.Registered} tells; of {@code how} the lease counts. */
+    /**
+     * Registers a child with a unique name, which is in {@link Result.Registered}. Of the options in {@code how}, only the lease
+     * is used.
+     */
     public static Op registerUnique(String parent, Value value, Put how) {
         return new Op(Kind.REGISTER_UNIQUE, parent, value, how);
     }
 
-    /** Ends the registration of an element that has no children: {@link Result.Deleted}. */
+    /** Deletes an element without children: {@link Result.Deleted}. */
     public static Op delete(String path) {
         return delete(path, Put.with());
     }
 
-    /** Ends the registration of an element that has no children: {@link Result.Deleted}. */
+    /** Deletes an element without children: {@link Result.Deleted}. */
     public static Op delete(String path, Put how) {
         return new Op(Kind.DELETE, path, null, how);
     }

@@ -1,9 +1,9 @@
 package io.whatnot.client;
 
-/** What is known about a request that failed. */
+/** The effect of a failed request. */
 public enum Outcome {
-    /** It had no effect and will have none. */
+    /** The request has no effect. */
     NOT_APPLIED,
-    /** It may have been carried out, or may yet be. */
+    /** The request may have taken effect, or may still do so. */
     UNKNOWN
 }

@@ -11,44 +11,44 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A place in the tree of a namespace. Immutable and cheap: making one sends nothing and registers nothing; it exists in
- * the cluster once it is registered or put. Its methods do what those of {@link Namespace} do, there.
+ * A path in a namespace. Immutable. Creating one sends no request and registers no element. Its methods work like those of {@link
+ * Namespace}, for this path.
  *
  * @param namespace the namespace
- * @param path the path in it
+ * @param path the path
  */
 public record PathElement(Namespace namespace, AbsolutePath path) {
-    /** The last section of its path; empty for the root. */
+    /** The last section of the path; empty for the root. */
     public String name() {
         return path.name();
     }
 
-    /** The place that far below. */
+    /** A path below this one. */
     public PathElement resolve(RelativePath below) {
         return new PathElement(namespace, path.resolve(below));
     }
 
-    /** The place that far below, as {@code a/b}. */
+    /** A path below this one, such as {@code a/b}. */
     public PathElement resolve(String below) {
         return resolve(RelativePath.parse(below));
     }
 
-    /** The child of that name. */
+    /** The child with this name. */
     public PathElement child(SubPath name) {
         return new PathElement(namespace, path.resolve(name));
     }
 
-    /** The place above; nothing above the root. */
+    /** The parent; empty for the root. */
     public Optional<PathElement> parent() {
         return path.parent().map(above -> new PathElement(namespace, above));
     }
 
-    /** A lease here, to be described further. */
+    /** A request for a lease on this path. */
     public LeaseRequest lease() {
         return namespace.lease(path.toString());
     }
 
-    /** A watch here, to be described further. */
+    /** A watch of this path. */
     public WatchRequest watch() {
         return namespace.watch(path.toString());
     }
@@ -58,42 +58,42 @@ public record PathElement(Namespace namespace, AbsolutePath path) {
         return namespace.register(path.toString());
     }
 
-    /** Registers a child under a name of its own; later ones sort behind it. */
+    /** Registers a child with a unique name. Later names sort after earlier ones. */
     public PathElement registerUnique() throws InterruptedException {
         return namespace.registerUnique(path.toString());
     }
 
-    /** Registers a child under a name of its own, with a value; of {@code how} the owner and the lease count. */
+    /** Registers a child with a unique name and a value. Of the options in {@code how}, only the owner and the lease are used. */
     public PathElement registerUnique(Value value, Put how) throws InterruptedException {
         return namespace.registerUnique(path.toString(), value, how);
     }
 
-    /** Gives it a text as its value. */
+    /** Writes a text as the value. */
     public Result.Written put(String text) throws InterruptedException {
         return namespace.put(path.toString(), Value.of(text));
     }
 
-    /** Gives it a text as its value. */
+    /** Writes a text as the value. */
     public Result.Written put(String text, Put how) throws InterruptedException {
         return namespace.put(path.toString(), Value.of(text), how);
     }
 
-    /** Gives it a value. */
+    /** Writes the value. */
     public Result.Written put(Value value, Put how) throws InterruptedException {
         return namespace.put(path.toString(), value, how);
     }
 
-    /** What is registered here, linearizably. */
+    /** The element at this path, linearizably; empty if there is none. */
     public Optional<ElementView> get() throws InterruptedException {
         return namespace.get(path.toString());
     }
 
-    /** What is registered here. */
+    /** The element at this path; empty if there is none. */
     public Optional<ElementView> get(Consistency consistency) throws InterruptedException {
         return namespace.get(path.toString(), consistency);
     }
 
-    /** Whether anything is registered here, linearizably. */
+    /** Whether an element is registered here, linearizably. */
     public boolean exists() throws InterruptedException {
         return namespace.exists(path.toString());
     }
@@ -105,17 +105,17 @@ public record PathElement(Namespace namespace, AbsolutePath path) {
                 .toList();
     }
 
-    /** Keeps it from being pruned for as long as if it had been changed now. */
+    /** Restarts the idle time of the element, so that it is not pruned. */
     public void touch() throws InterruptedException {
         namespace.touch(path.toString());
     }
 
-    /** Sets the policy by which it and what is below is pruned. */
+    /** Sets the policy for idle elements at this path and below it. */
     public Revision prunePolicy(Prune policy) throws InterruptedException {
         return namespace.prunePolicy(path.toString(), policy);
     }
 
-    /** Ends its registration; refused while it has children. */
+    /** Deletes the element. Refused while it has children. */
     public Revision delete() throws InterruptedException {
         return namespace.delete(path.toString());
     }

@@ -1,12 +1,12 @@
 package io.whatnot.client;
 
-/** How a semaphore pool is made. */
+/** Options for a new semaphore pool. */
 public enum PoolOption {
-    /** It also serves every path below that has no nearer pool. */
+    /** The pool also serves all paths below that have no nearer pool. */
     PREFIX,
     /**
-     * It replaces the pool that is there: the claims on that end, and those who wait go on waiting for the new one, but for
-     * those who want more than it has.
+     * The pool replaces an existing one. The old claims end. Waiting claims wait for the new pool, except those that want more
+     * slots than it has.
      */
     PURGE
 }

@@ -5,37 +5,40 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pruning policy: how long elements are idle before the cluster removes them. Immutable; each method gives another.
+ * A policy for idle elements: after which time the cluster deletes them. Immutable; each method returns a new policy.
  *
- * @param idleAfter how long; zero for never
- * @param retainValues whether elements that hold a value stay
+ * @param idleAfter the idle time; zero for never
+ * @param retainValues whether elements with a value stay
  * @param leaseId the lease under which the policy is set; null for none
  */
 public record Prune(
         Duration idleAfter, boolean retainValues, @Nullable LeaseId leaseId) {
     /**
-     * Elements go that nobody has changed, locked, claimed or touched for so long, nor anything below them: 1 second to 366
-     * days.
+     * Deletes elements if no client has changed, locked, claimed or touched them, or anything below them, for this time: 1 second
+     * to 366 days.
      */
     public static Prune idleAfter(Duration idleAfter) {
         if (idleAfter.isZero()) {
             throw new IllegalArgumentException(
-                    "elements can't be pruned after no time at all; Prune.never() says that none are");
+                    "the idle time must be more than 0; to prune nothing, use Prune.never()");
         }
         return new Prune(idleAfter, false, null);
     }
 
-    /** Nothing goes, whatever is said further up. */
+    /** Deletes nothing, whatever a policy above says. */
     public static Prune never() {
         return new Prune(Duration.ZERO, false, null);
     }
 
-    /** Elements that hold a value stay, and with them what they lie below. */
+    /** Keeps elements with a value, and their parents. */
     public Prune retainingValues() {
         return new Prune(idleAfter, true, leaseId);
     }
 
-    /** Set under that lease of this client: STALE_TOKEN if it has ended or does not cover the path with all that is below. */
+    /**
+     * Sets the policy under a lease of this client: STALE_TOKEN if the lease has ended, or does not cover the path and everything
+     * below it.
+     */
     public Prune lease(LeaseContext lease) {
         return new Prune(idleAfter, retainValues, lease.id());
     }

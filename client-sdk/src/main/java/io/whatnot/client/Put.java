@@ -6,10 +6,7 @@ import io.whatnot.core.model.Revision;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How a change of an element is to be made: under which lease and owner, on which condition, and for how long. Immutable;
- * each method gives another.
- */
+/** Options for a change of an element: the lease, the owner, conditions and the ttl. Immutable; each method returns new options. */
 public final class Put {
     private static final Put PLAIN = new Put(null, null, null, Condition.NONE, Duration.ZERO, false);
 
@@ -35,63 +32,66 @@ public final class Put {
         this.ephemeral = ephemeral;
     }
 
-    /** On no condition, under no lease, for good. */
+    /** Options without a lease, conditions or a ttl. */
     public static Put with() {
         return PLAIN;
     }
 
-    /** Under that lease: LEASE_LOST or STALE_TOKEN if it has ended, STALE_TOKEN if it does not cover the element. */
+    /** Makes the change under this lease: LEASE_LOST or STALE_TOKEN if it has ended, STALE_TOKEN if it does not cover the element. */
     public Put lease(LeaseContext lease) {
         return new Put(lease, lease.id(), owner, condition, ttl, ephemeral);
     }
 
     /**
-     * Under the lease of that name, of this client's session, whatever this client believes of it: the servers decide,
-     * STALE_TOKEN if it has ended.
+     * Makes the change under the lease with this id, which must belong to this client's session. The client does not check
+     * whether it is held; the servers answer STALE_TOKEN if it has ended.
      */
     public Put lease(LeaseId id) {
         return new Put(null, id, owner, condition, ttl, ephemeral);
     }
 
-    /** For that owner: passes the locks that it holds. */
+    /** Sets the owner of the change. It may write where this owner holds a lock. */
     public Put owner(String owner) {
         return new Put(lease, leaseId, owner, condition, ttl, ephemeral);
     }
 
-    /** Only if nothing is registered there: else ELEMENT_EXISTS. */
+    /** Only if the element does not exist, else ELEMENT_EXISTS. */
     public Put ifAbsent() {
         return new Put(lease, leaseId, owner, new Condition(true, 0, 0), ttl, ephemeral);
     }
 
     /**
-     * Only if something is registered there, whatever its version: else NO_SUCH_ELEMENT. Clusters that run, or ran when they
-     * were founded, nodes of older versions may refuse it: UNSUPPORTED, until their feature level is raised to 2.
+     * Only if the element exists, in any version, else NO_SUCH_ELEMENT. Needs feature level 2, else UNSUPPORTED. A cluster that
+     * was created by older nodes may have a lower level.
      */
     public Put ifPresent() {
         return new Put(lease, leaseId, owner, Condition.PRESENT, ttl, ephemeral);
     }
 
-    /** Only if the element has that version: else CONDITION_FAILED. */
+    /** Only if the element has this version, else CONDITION_FAILED. */
     public Put ifVersion(long version) {
         return new Put(lease, leaseId, owner, new Condition(false, version, 0), ttl, ephemeral);
     }
 
-    /** Only if the element last changed at that revision: else CONDITION_FAILED. */
+    /** Only if the element's last change was at this revision, else CONDITION_FAILED. */
     public Put ifModRevision(Revision revision) {
         return new Put(lease, leaseId, owner, new Condition(false, 0, revision.value()), ttl, ephemeral);
     }
 
-    /** To be deleted unless it is put again within that time: 100 ms to ten years. Such an element has no children. */
+    /**
+     * The cluster deletes the element after this time, unless it is put again: 100 ms to ten years. Such an element can't have
+     * children.
+     */
     public Put ttl(Duration ttl) {
         if (ttl.isZero()) {
             throw new IllegalArgumentException(
-                    "the ttl of an element is 0, but must be from 100 ms to ten years; leave ttl out"
-                            + " for an element that stays until it is deleted");
+                    "the ttl of an element is 0, but must be from 100 ms to ten years; for an element that"
+                            + " does not expire, remove ttl");
         }
         return new Put(lease, leaseId, owner, condition, ttl, ephemeral);
     }
 
-    /** To be deleted when this client's session ends. Such an element has no children. */
+    /** The cluster deletes the element when this client's session ends. Such an element can't have children. */
     public Put ephemeral() {
         return new Put(lease, leaseId, owner, condition, ttl, true);
     }
@@ -101,7 +101,7 @@ public final class Put {
         return lease;
     }
 
-    /** The name of the lease; null if none was named. */
+    /** The id of the lease; null if none was set. */
     public @Nullable LeaseId leaseId() {
         return leaseId;
     }

@@ -4,10 +4,10 @@ import io.whatnot.core.model.Blocker;
 import java.util.List;
 
 /**
- * Where a request waits.
+ * The place of a waiting request.
  *
- * @param position its place in line, from 1
- * @param blockedBy the first few of those in its way: holders first, then earlier requests
+ * @param position its position in the queue, from 1
+ * @param blockedBy the first leases and requests that block it: holders first, then earlier requests
  */
 public record QueuePosition(long position, List<Blocker> blockedBy) {
     public QueuePosition {

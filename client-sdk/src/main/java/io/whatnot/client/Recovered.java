@@ -3,12 +3,14 @@ package io.whatnot.client;
 import java.util.List;
 
 /**
- * The cluster has lost its memory, wholly or in part, and re-formed. Elements and values may be gone or as they were
- * before; watches are resynced. What this client held it has reclaimed by itself.
+ * The cluster has lost its memory, completely or in part, and has formed again. Elements may be deleted or have old values, and
+ * watches start again. This client has already reclaimed its leases. If its session had ended before, because the cluster was
+ * down for longer than the ttl, both lists are empty, and {@link NamespaceManager.Builder#onSessionLost} was called.
  *
- * @param epoch the term in which the cluster re-formed; it grows each time
- * @param kept the leases, claims among them, that are held on, with the tokens they had
- * @param lost the leases that are lost, for {@link LossReason#MEMORY_LOST} or because that took too long
+ * @param epoch the term in which the cluster formed again; it grows each time
+ * @param kept the leases and claims that are still held, with the same tokens
+ * @param lost the leases and claims that are lost, with the reason {@link LossReason#MEMORY_LOST} or because reclaiming took too
+ *     long
  */
 public record Recovered(long epoch, List<LeaseContext> kept, List<LeaseContext> lost) {
     public Recovered {

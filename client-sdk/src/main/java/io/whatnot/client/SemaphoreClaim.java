@@ -3,13 +3,13 @@ package io.whatnot.client;
 import io.whatnot.core.model.AbsolutePath;
 
 /**
- * A claim that was granted: so many slots of a pool, until it is released or lost. All that is said of leases holds: what
- * {@link #isHeld} says is proven, a claim that was reported lost never returns, and in a new epoch it is reclaimed.
+ * Granted slots of a semaphore pool. They are held until they are released or lost. A claim is a lease: {@link #isHeld} is
+ * equally safe, a lost claim never comes back, and the client reclaims it after a loss of the cluster's memory.
  */
 public interface SemaphoreClaim extends LeaseContext {
-    /** How many slots it has. */
+    /** The number of slots. */
     long slots();
 
-    /** Where the pool is that serves it. */
+    /** The path of the pool. */
     AbsolutePath pool();
 }

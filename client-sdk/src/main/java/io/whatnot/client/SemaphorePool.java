@@ -5,47 +5,46 @@ import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
 
 /**
- * A place that has a semaphore pool, or may have one, or is served by one above. Cheap; nothing is sent until it is used.
+ * The semaphore pool of a path. The pool need not exist, or may be at a path above. Creating this object sends no request.
  *
- * <p>A pool has so many slots. A claim takes some of them; claims are granted in the order in which they came, so that a
- * large one is not starved by small ones. What changes a pool is refused, LOCKED, while another owner holds a lock there,
- * or, of a pool that serves what is below, anywhere below.
+ * <p>A pool has a number of slots, and a claim takes some of them. Claims are granted in the order of their arrival, so small
+ * claims do not starve a large one. The cluster refuses changes of a pool with LOCKED while another owner holds a lock there. If
+ * the pool serves everything below its path, this applies to locks below it too.
  */
 public interface SemaphorePool {
-    /** Where. */
+    /** The path. */
     AbsolutePath path();
 
     /**
-     * The same place, whose pool is changed under that lease: STALE_TOKEN if it has ended or does not cover the place, or, of a
-     * pool that serves what is below, all below. Claims are the same as without.
+     * The same pool, for changes under this lease: STALE_TOKEN if the lease has ended or does not cover the path. If the pool
+     * serves everything below its path, the lease must cover that too. Claims ignore the lease.
      */
     SemaphorePool under(LeaseContext lease);
 
     /**
-     * Makes a pool of that many slots here.
+     * Creates a pool with this number of slots.
      *
-     * @throws WhatnotException POOL_EXISTS if there is one, and no {@link PoolOption#PURGE} is asked for
+     * @throws WhatnotException POOL_EXISTS if there is a pool, unless you use {@link PoolOption#PURGE}
      */
     Revision create(long size, PoolOption... options) throws InterruptedException;
 
     /**
-     * Gives the pool another size. Claims stay; if they have more slots than it has then, nothing is granted until enough
-     * of them have ended.
+     * Changes the size of the pool. Existing claims stay. While they have more slots than the new size, no claim is granted.
      *
-     * @throws WhatnotException NO_SUCH_POOL if there is none here
+     * @throws WhatnotException NO_SUCH_POOL if there is no pool at this path
      */
     Revision resize(long size) throws InterruptedException;
 
     /**
-     * Takes the pool away. Its claims end, and those who wait fail.
+     * Removes the pool. Its claims end, and waiting claims fail.
      *
-     * @throws WhatnotException NO_SUCH_POOL if there is none here
+     * @throws WhatnotException NO_SUCH_POOL if there is no pool at this path
      */
     Revision remove() throws InterruptedException;
 
-    /** The pool that serves this path, linearizably: its numbers, who holds claims on it and who waits. */
+    /** The pool that serves this path, linearizably: its size, its claims, and the waiting claims. */
     Result.Pool describe() throws InterruptedException;
 
-    /** A claim on so many slots of the pool that serves this path, to be described further. */
+    /** A request for slots of the pool that serves this path. Set its options, and call {@code acquire}, for example. */
     ClaimRequest claim(long slots);
 }

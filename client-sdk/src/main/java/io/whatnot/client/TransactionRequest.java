@@ -5,8 +5,8 @@ import io.whatnot.core.model.Transaction;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A transaction, described step by step: if all compares hold, all operations of {@code then} are done, else all of {@code
- * otherwise}; in one revision, and all or nothing.
+ * A transaction. If all compares are true, the cluster executes all operations of {@code then}, else all operations of {@code
+ * otherwise}. They take effect together, in one revision, or not at all.
  *
  * <pre>{@code
  * Result.Transacted moved = namespace.transact()
@@ -16,31 +16,34 @@ import java.util.concurrent.CompletableFuture;
  *         .commit();
  * }</pre>
  *
- * <p>At most 128 compares and 128 operations, with 1 MiB of paths and values; as much may its gets answer. Operations are
- * done in their order, and see what those before them did. When one is refused, by a lock of another say, the transaction is
- * refused with the same code, and nothing of it is done; the message tells which. No two operations of a list may be in conflict
- * over a path: see {@link Transaction}.
+ * <p>A transaction has at most 128 compares and 128 operations, with 1 MiB of paths and values. The elements that it reads may
+ * also have 1 MiB. The operations are executed in their order, and each sees the effects of the earlier ones. If one operation is
+ * refused, because of a lock of another client for example, the whole transaction is refused with the same code, and the message
+ * names the operation. Two operations can't change the same path: see {@link Transaction}.
  */
 public interface TransactionRequest {
-    /** What must hold, besides what was named before. */
+    /** Adds compares. */
     TransactionRequest when(Transaction.Compare... compares);
 
-    /** What is done if all compares hold, after what was named before. */
+    /** Adds operations to execute if all compares are true. */
     TransactionRequest then(Op... operations);
 
-    /** What is done if they don't all hold, after what was named before. */
+    /** Adds operations to execute if a compare is false. */
     TransactionRequest otherwise(Op... operations);
 
-    /** For that owner: passes the locks that it holds. By default blocking calls are for their thread, others for a fresh one. */
+    /**
+     * Sets the owner. The transaction may write where this owner holds a lock. Default: the calling thread for blocking calls, a
+     * new owner for asynchronous ones.
+     */
     TransactionRequest owner(String owner);
 
     /**
-     * Has it carried out, and tells whether the compares held and what came of each operation.
+     * Executes the transaction. The result has the outcome of the compares, and a result for each operation.
      *
-     * @throws IllegalArgumentException if it is too large, or operations are in conflict
+     * @throws IllegalArgumentException if the transaction is too large, or operations change the same path
      */
     Result.Transacted commit() throws InterruptedException;
 
-    /** The same; an IllegalArgumentException is thrown at once. */
+    /** Like {@link #commit}, without blocking. Throws an IllegalArgumentException directly. */
     CompletableFuture<Result.Transacted> commitAsync();
 }

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Who waits for whom, at one revision: an edge from each request that waits to each lease, and each earlier request, in its
- * way; of those in the way of one request the first few. A cycle in it that goes over no pool of several slots is a deadlock,
- * which the cluster breaks when it would come about, unless it is told not to.
+ * The graph of waiting requests at one revision. It has an edge from each waiting request to the leases and earlier requests that
+ * block it; of many, only the first few. A cycle that contains no pool with several slots is a deadlock. The cluster breaks
+ * deadlocks, unless deadlock detection is disabled.
  *
- * @param revision what it is true of
- * @param edges in the order in which the requests came
+ * @param revision the revision
+ * @param edges the edges, in the order of the requests
  */
 public record WaitForGraph(Revision revision, List<Edge> edges) {
     /** The graph. */
@@ -23,14 +23,14 @@ public record WaitForGraph(Revision revision, List<Edge> edges) {
     }
 
     /**
-     * That a request waits.
+     * An edge: a request waits.
      *
-     * @param request which
-     * @param blocker the lease, or the earlier request, in its way
+     * @param request the waiting request
+     * @param blocker the lease or earlier request that blocks it
      */
     public record Edge(Blocker request, Blocker blocker) {}
 
-    /** That of what {@link Namespace#locks} tells. */
+    /** The graph for a result of {@link Namespace#locks}. */
     public static WaitForGraph of(Result.Locks locks) {
         List<Edge> edges = new ArrayList<>();
         for (Result.Waiting waiting : locks.waiting()) {
@@ -39,7 +39,7 @@ public record WaitForGraph(Revision revision, List<Edge> edges) {
         return new WaitForGraph(locks.revision(), edges);
     }
 
-    /** That of what a session waits for, as {@link Admin#sessionTrace} tells it. */
+    /** The graph for a session, from a result of {@link Admin#sessionTrace}. */
     public static WaitForGraph of(Result.SessionTrace trace) {
         List<Edge> edges = new ArrayList<>();
         for (Result.Traced request : trace.requests()) {
@@ -49,8 +49,8 @@ public record WaitForGraph(Revision revision, List<Edge> edges) {
     }
 
     /**
-     * The graph in the DOT language, as Graphviz reads it. The nodes are owners; what somebody waits for is drawn full if it
-     * is held, and dashed if it is the place in line before.
+     * The graph in the DOT language of Graphviz. Its nodes are owners. A solid edge leads to the holder of a lease, a dashed edge
+     * to an earlier request in the queue.
      */
     public String toDot() {
         Map<String, String> owners = new LinkedHashMap<>();

@@ -6,35 +6,41 @@ import io.whatnot.core.model.WatchEvent;
 import java.util.List;
 
 /**
- * Told what a watch sees, one call at a time, in order, on a thread of the library's; blocking is allowed and holds up
- * this watch alone. What it throws is logged, and the watch goes on.
+ * Receives the events of a watch, one call at a time and in order, on a thread of the SDK. It may block: this delays only this
+ * watch. Its exceptions are logged, and the watch continues.
  */
 public interface WatchListener {
     /**
-     * What matches at one revision; every event after that revision follows. Of a watch that asked for it first of all,
-     * and of any watch after {@link #resynced}.
+     * The matching elements at one revision. All events after this revision follow. Called first if the watch was started with
+     * the initial state, and after each {@link #resynced}.
      *
      * @param at the revision
-     * @param elements the registered elements, in the order of paths
+     * @param elements the elements, in the order of paths
      */
     default void initialState(Revision at, List<ElementView> elements) {}
 
     /**
-     * All that happened at one revision and matters to the watch.
+     * All matching events of one revision.
      *
-     * @param at the revision, greater than all before
-     * @param events in order
+     * @param at the revision, which is higher than all earlier ones
+     * @param events the events, in order
      */
     void events(Revision at, List<WatchEvent> events);
 
     /**
-     * Some events are lost: no node remembers them. What matches now follows as {@link #initialState}.
+     * Some events are lost, because no node has them any more. The current state follows with {@link #initialState}.
      *
-     * @param last the revision up to which everything was seen
-     * @param now the revision from which everything will be
+     * @param last the revision up to which the watch has delivered all events
+     * @param now the revision of the state that follows
      */
     default void resynced(Revision last, Revision now) {}
 
-    /** The watch is over without having been closed: its namespace was dropped, say. Nothing else is called. */
+    /**
+     * The watch has delivered all events up to this revision. Called about twice a second while a node can be reached, even
+     * without matching events.
+     */
+    default void progress(Revision upTo) {}
+
+    /** The watch has ended although it was not closed, for example because its namespace was dropped. There are no more calls. */
     default void ended(WhatnotException why) {}
 }

@@ -3,23 +3,37 @@ package io.whatnot.client;
 import io.whatnot.core.model.Change;
 import io.whatnot.core.model.Revision;
 
-/** A watch to be started. Immutable; each method that describes it gives another. */
+/** A watch that is not started yet. Immutable; methods that set an option return a new request. */
 public interface WatchRequest {
-    /** Everything below the path too. */
+    /** Also watches everything below the path. */
     WatchRequest recursive();
 
-    /** Only these changes; default: all. */
+    /** Delivers only these types of changes; default: all. */
     WatchRequest changes(Change... changes);
 
-    /** What matches first, then everything after that. */
+    /** First delivers the matching elements, and then all later events. */
     WatchRequest initialState();
 
-    /** Everything after that revision; default: after the watch has started. Contradicts {@link #initialState}. */
+    /**
+     * Delivers all events after this revision; default: all events after the start of the watch. Can't be combined with {@link
+     * #initialState}.
+     */
     WatchRequest after(Revision revision);
 
-    /** Events are to bear the value before, too. */
+    /** Adds the previous value to each event. */
     WatchRequest previousValues();
 
-    /** Starts it. It goes on, over reconnects and failures of nodes, until it is closed. */
+    /**
+     * Starts the watch. It continues over reconnects and failures of nodes, until you close it.
+     *
+     * <p>This method returns before the watch is active on a node, so the watch may miss changes that you make directly
+     * afterwards. To avoid this, wait for {@link WatchSubscription#started}, or use {@link #initialState}.
+     */
     WatchSubscription start(WatchListener listener);
+
+    /**
+     * Starts the watch for any number of subscribers in this process, each with its own queue. Every subscriber first gets the
+     * current state, so {@link #initialState} is not needed, and {@link #after} is not allowed. Continues until you close it.
+     */
+    EventMultiplexer multiplex();
 }

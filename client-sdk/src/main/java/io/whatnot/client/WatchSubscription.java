@@ -3,18 +3,18 @@ package io.whatnot.client;
 import io.whatnot.core.model.Revision;
 import java.util.concurrent.CompletableFuture;
 
-/** A watch that goes on until it is closed. */
+/** A running watch. */
 public interface WatchSubscription extends AutoCloseable {
     /**
-     * Completes when a node has taken the watch in: what happens from then on will be seen. Fails with UNAVAILABLE if no node has
-     * done so within the request time-out; the watch goes on trying until it is closed.
+     * Completes when the watch is active on a node: it then delivers all later events. Fails with UNAVAILABLE if this takes
+     * longer than the request time-out; the client still keeps trying until you close the watch.
      */
     CompletableFuture<Revision> started();
 
-    /** The revision up to which the listener has been told everything; for {@link WatchRequest#after} another time. */
+    /** The revision up to which the listener has received all events. Use it for {@link WatchRequest#after} to continue later. */
     Revision position();
 
-    /** Ends it. The listener is not called again once this has returned, unless it is being called by then. */
+    /** Ends the watch. After this method has returned, the listener gets no new calls; a running call may continue. */
     @Override
     void close();
 }

@@ -3,7 +3,7 @@ package io.whatnot.client;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result.Detail;
 
-/** A request failed: refused by the cluster, or without an answer in its time. Subclasses tell more where there is more. */
+/** A request has failed: the cluster refused it, or did not answer in time. Some subclasses have more details. */
 public class WhatnotException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -26,22 +26,22 @@ public class WhatnotException extends RuntimeException {
         this(code, outcome, message, Detail.NONE);
     }
 
-    /** Why, as a code to act on. */
+    /** The reason, as a code for programs. */
     public ErrorCode code() {
         return code;
     }
 
-    /** Why, in words: the message without the code before it and the outcome after it. */
+    /** The reason, as a text: the message without the code and the outcome. */
     public String explanation() {
         return explanation;
     }
 
-    /** Whether it is known that nothing was done. */
+    /** Whether the request may have had an effect. */
     public Outcome outcome() {
         return outcome;
     }
 
-    /** What else the refusal bears: who is in the way of LOCKED, the present version of CONDITION_FAILED, and the like. */
+    /** More details of the refusal: for example the holders for LOCKED, or the current version for CONDITION_FAILED. */
     public Detail detail() {
         return detail == null ? Detail.NONE : detail;
     }

@@ -1,9 +1,9 @@
 /**
  * The Java API of Whatnot.
  *
- * <p><b>Beginning.</b> A {@link io.whatnot.client.NamespaceManager} is a client's presence in a cluster, or a cluster of
- * one inside this process; make one and keep it. It gives {@link io.whatnot.client.Namespace namespaces}, each a tree of
- * elements with its own locks and watches:
+ * <p><b>Start.</b> A {@link io.whatnot.client.NamespaceManager} is a client of a cluster, or of a cluster inside this process.
+ * Create one and keep it. It has {@link io.whatnot.client.Namespace namespaces}. Each is a tree of elements with its own locks
+ * and watches:
  *
  * <pre>{@code
  * try (NamespaceManager whatnot = NamespaceManager.connect("a:7400,b:7400,c:7400")) {
@@ -15,34 +15,39 @@
  * }
  * }</pre>
  *
- * <p><b>Locks stop others.</b> While a lease is held, the servers refuse everybody else's changes to what it covers:
- * LOCKED. A change that names its lease is refused once that lease has ended, STALE_TOKEN: name it, always.
+ * <p><b>Locks stop other writers.</b> While a lease is held, the servers refuse changes from other clients to the elements that
+ * it covers: LOCKED. Always name the lease in your own changes: if the lease has ended, the servers then refuse them with
+ * STALE_TOKEN.
  *
- * <p><b>Who holds.</b> Holding is by lease, not by thread. The <em>owner</em> label decides who is in whose way: blocking
- * calls default to one owner for each calling thread, asynchronous calls to a fresh one each. So a thread may take a
- * lease twice and write under it with plain blocking calls; an asynchronous call has to name the lease.
+ * <p><b>Owners.</b> A lock belongs to a lease, not to a thread. Locks conflict only if they have different <em>owners</em>.
+ * Blocking calls use the calling thread as owner; each asynchronous call has its own owner. So a thread may lock a path twice,
+ * and write there with blocking calls. An asynchronous call must name the lease.
  *
- * <p><b>Several elements at once.</b> {@link io.whatnot.client.Namespace#transact} compares what is there, and then does
- * several things in one revision, all or nothing; it meets the locks of others as each of them would alone.
+ * <p><b>Transactions.</b> {@link io.whatnot.client.Namespace#transact} checks conditions and then executes several operations in
+ * one revision, all or none. Each operation is checked against the locks of other clients.
  *
- * <p><b>How long.</b> A lease lives while its session does, which this library keeps alive; with a {@code ttl} it also
- * has a deadline that only {@code renew} moves. {@link io.whatnot.client.LeaseContext#isHeld} says what can be proven
- * from this client's monotonic clock, and gives up before the servers do. Loss is told once, by {@code lost()} and by an
- * interrupt to the body of {@code call}.
+ * <p><b>Duration of leases.</b> A lease lasts as long as its session, which the SDK keeps alive. With a {@code ttl} it also has a
+ * deadline, which only {@code renew} extends. {@link io.whatnot.client.LeaseContext#isHeld} uses this client's monotonic clock,
+ * and returns false before the servers end the lease. The SDK reports a lost lease once: it completes {@code lost()}, and
+ * interrupts the body of {@code call}.
  *
- * <p><b>Failures.</b> Requests are repeated over leader changes and reconnects, with the effect of one, until their time
- * is up. What fails throws {@link io.whatnot.client.WhatnotException} with a code, and says whether it is known that
- * nothing was done.
+ * <p><b>Recipes.</b> {@link io.whatnot.client.Namespace#cache} keeps a copy of a subtree in memory. {@link
+ * io.whatnot.client.Namespace#leadership} elects a leader. {@link io.whatnot.client.Namespace#keep} registers an instance as long
+ * as its process runs. {@link io.whatnot.client.Namespace#runOnce} runs a scheduled job in one process. {@link
+ * io.whatnot.client.Namespace#rateLimiter} limits how often all processes together do something.
  *
- * <p><b>Loss of memory.</b> A cluster keeps its state in memory. Should a majority lose it at once, elements may be gone
- * or as they were before, and for a time nothing is granted or changed: RECOVERING, which is retried. This library
- * reclaims by itself what it holds, so leases go on, with their tokens; {@code onRecovered} tells what could not be.
+ * <p><b>Failures.</b> The SDK retries requests when the leader or the connection changes, until their time is over. Each request
+ * takes effect at most once. A failed request throws {@link io.whatnot.client.WhatnotException} with a code, and whether it may
+ * have had an effect.
  *
- * <p><b>Threads.</b> Futures are completed, and listeners called, on threads of this library's own, never on a
- * transport's. They have the context class loader of the thread that made the client. Blocking in them is allowed and holds up
- * nobody else: while callbacks block, the client starts more threads, up to 1,000. At that limit further callbacks wait until
- * one returns; {@code isHeld} and the interrupt to the body of {@code call} do not depend on them. Listeners of one watch are
- * called one at a time.
+ * <p><b>Loss of memory.</b> By default a cluster keeps its state in memory. If a majority loses it at once, elements may be
+ * deleted or have old values. For some time the cluster then refuses locks and changes with RECOVERING, and the SDK retries them.
+ * The SDK reclaims its leases automatically, with the same tokens. {@code onRecovered} reports which leases were lost.
+ *
+ * <p><b>Threads.</b> The SDK completes futures and calls listeners on its own threads, never on those of the network. They have
+ * the context class loader of the thread that created the client. Callbacks may block: the client then starts more threads, up to
+ * 1,000. At that limit, further callbacks wait until one returns. {@code isHeld} and the interrupt of {@code call} do not depend
+ * on these threads. The listener of a watch gets one call at a time.
  */
 @NullMarked
 package io.whatnot.client;

@@ -24,6 +24,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.whatnot.client.internal.ManagerBuilder;
+import io.whatnot.client.internal.wire.NettyChannels;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.InstantSource;
@@ -47,6 +48,10 @@ final class ArchitectureTest {
     private static final String API = "io.whatnot.client";
     private static final String WIRE = "io.whatnot.client.internal.wire..";
 
+    /** What works closely together: calls, the session that they are of, and the leases that it holds. */
+    private static final DescribedPredicate<JavaClass> INSIDE =
+            resideInAPackage("io.whatnot.client.internal..").and(not(resideInAPackage(WIRE)));
+
     private static final JavaClasses SDK = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages(API);
@@ -54,9 +59,10 @@ final class ArchitectureTest {
     private static final SliceAssignment BY_PACKAGE = new SliceAssignment() {
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass each) {
-            return each.getPackageName().startsWith(API)
-                    ? SliceIdentifier.of(each.getPackageName())
-                    : SliceIdentifier.ignore();
+            if (!each.getPackageName().startsWith(API)) {
+                return SliceIdentifier.ignore();
+            }
+            return SliceIdentifier.of(INSIDE.test(each) ? API + ".internal" : each.getPackageName());
         }
 
         @Override
@@ -108,6 +114,7 @@ final class ArchitectureTest {
         String name = type.getBaseComponentType().getPackageName();
         return !type.getBaseComponentType().isPrimitive()
                 && !name.startsWith("java.")
+                && !name.equals("com.sun.net.httpserver") // which the JDK exports, too
                 && !name.equals(API)
                 && !name.equals("io.whatnot.core.model");
     }
@@ -131,6 +138,17 @@ final class ArchitectureTest {
                 .should()
                 .beFreeOfCycles()
                 .ignoreDependency(NamespaceManager.class, ManagerBuilder.class) // the only way in
+                .check(SDK);
+    }
+
+    @Test
+    void watchesNeedNoSession() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.whatnot.client.internal.watch..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.whatnot.client.internal.session..", "io.whatnot.client.internal.lease..")
                 .check(SDK);
     }
 
@@ -209,10 +227,12 @@ final class ArchitectureTest {
     }
 
     @Test
-    void onlyTheBuilderMakesThreads() {
+    void onlyTheBuilderAndTheChannelsMakeThreads() {
         noClasses()
                 .that()
                 .doNotBelongToAnyOf(ManagerBuilder.class)
+                .and()
+                .resideOutsideOfPackage(NettyChannels.class.getPackageName())
                 .should()
                 .dependOnClassesThat(assignableTo(ExecutorService.class)
                         .or(assignableTo(Executors.class))

@@ -40,7 +40,7 @@ final class BadServersTest {
         WhatnotException failure = UnknownOutcomeTest.failure(put());
         assertThat(failure.code()).isEqualTo(ErrorCode.INTERNAL);
         assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
-        assertThat(failure).hasMessageContaining("a:1").hasMessageContaining("can't be read");
+        assertThat(failure).hasMessageContaining("a:1").hasMessageContaining("can't read the answer of");
         assertThat(put().join().version()).isEqualTo(2);
     }
 

@@ -90,7 +90,7 @@ final class BeliefTest {
         lease.ensureHeld(Duration.ofMillis(9_899));
         assertThatThrownBy(() -> lease.ensureHeld(Duration.ofMillis(9_900)))
                 .isInstanceOf(LeaseLostException.class)
-                .hasMessageContaining("9.8 s more, and 9.9 s are needed");
+                .hasMessageContaining("9.8 s more, but 9.9 s are needed");
         assertThat(lease.isHeld()).as("too short is not lost").isTrue();
     }
 

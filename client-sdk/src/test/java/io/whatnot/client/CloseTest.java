@@ -2,6 +2,7 @@ package io.whatnot.client;
 
 import static io.whatnot.client.FakeCall.anything;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.whatnot.client.internal.Simulated;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -61,6 +63,28 @@ final class CloseTest {
         assertThat(all).allMatch(CompletableFuture::isDone);
         assertThat(held.lost()).isCompletedWithValue(LossReason.SESSION_ENDED);
         assertThat(held.isHeld()).isFalse();
+    }
+
+    @Test
+    void threadsThatWaitForALatchOrACacheAreTold() throws Exception {
+        NamespaceManager local = NamespaceManager.local();
+        Namespace shop = local.namespace("shop");
+        SubtreeCache<String> cache = shop.cache("/a", Value::text);
+        ClusterLatch latch = shop.latch("/latch", 2);
+        latch.countDown();
+        List<CompletableFuture<Void>> waiting = List.of(
+                CompletableFuture.runAsync(() -> assertThatThrownBy(() -> latch.await(Duration.ofDays(1)))
+                        .hasMessageContaining("this client is closed")),
+                CompletableFuture.runAsync(() -> assertThatThrownBy(
+                                () -> cache.await(new Revision(99), ChronoUnit.FOREVER.getDuration()))
+                        .hasMessageContaining("the cache of /a is closed")));
+        Thread.sleep(100); // until they wait; if they don't yet, they are told later
+        local.close();
+        for (CompletableFuture<Void> each : waiting) {
+            each.get(20, TimeUnit.SECONDS);
+        }
+        assertThatThrownBy(() -> latch.await(Duration.ofDays(1))).hasMessageContaining("this client is closed");
+        assertThat(cache.contents().values()).as("may still be read").isEmpty();
     }
 
     @Test

@@ -86,6 +86,34 @@ final class ExactlyOnceTest {
     }
 
     @Test
+    void thousandsOfRequestsWaitForOneWithoutAnAnswerBeforeTheClusterHasToRefuseThem() {
+        a.next(aCommand(), requestLost());
+        List<CompletableFuture<Result.Written>> puts = new ArrayList<>();
+        for (int i = 0; i < 12_000; i++) {
+            puts.add(put("/x" + i));
+        }
+        assertThat(puts.get(0)).isNotDone();
+        a.cannotBeReached();
+        cluster.clock.passMillis(5_000);
+        assertThat(puts).allSatisfy(put -> assertThat(put).isCompleted());
+    }
+
+    @Test
+    void whatIsSentAgainGoesBeforeTheThousandsThatWereNotSentYet() {
+        a.next(aCommand(), answerLost());
+        List<CompletableFuture<Result.Written>> puts = new ArrayList<>();
+        for (int i = 0; i < 3_000; i++) {
+            puts.add(put("/x" + i));
+        }
+        a.cannotBeReached();
+        cluster.clock.passMillis(100);
+        assertThat(b.calls(aCommand()).get(0).sequence())
+                .isEqualTo(a.calls(aCommand()).get(0).sequence());
+        cluster.clock.passMillis(2_000);
+        assertThat(puts).allSatisfy(put -> assertThat(put).isCompleted());
+    }
+
+    @Test
     void aRefusalThatSaysToTryLaterIsTriedLaterUnderTheSameNumber() {
         a.next(aCommand(), leaderLost());
         a.next(aCommand(), refused(ErrorCode.UNAVAILABLE));

@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
 /** One attempt at a call, as it came to a node; the test may have it answered whenever and however it likes. */
 public final class FakeCall {
     private final FakeNode node;
-    private final FakeNode.ControlLine line;
+    private final FakeNode.ControlConnection connection;
     private final V1.Call message;
     private final @Nullable Request request;
 
-    FakeCall(FakeNode node, FakeNode.ControlLine line, V1.Call message) {
+    FakeCall(FakeNode node, FakeNode.ControlConnection connection, V1.Call message) {
         this.node = node;
-        this.line = line;
+        this.connection = connection;
         this.message = message;
         this.request = message.hasRequest() ? decode(message) : null;
     }
@@ -131,7 +131,7 @@ public final class FakeCall {
     public void carryOutAndAnswer() {
         if (message.hasAttach()) {
             attach();
-        } else if (request != null && request.session() != 0 && !line.attached.contains(request.session())) {
+        } else if (request != null && request.session() != 0 && !connection.attached.contains(request.session())) {
             unattached(request.session());
         } else {
             carryOut(this::answer);
@@ -152,10 +152,10 @@ public final class FakeCall {
         Applied applied = node.cluster().apply(request);
         Result result = applied.results().get(0);
         if (result instanceof Result.Opened opened) {
-            line.attached.add(opened.session());
+            connection.attached.add(opened.session());
         }
         if (result instanceof Result.Reclaimed && request.command() instanceof SessionCommand.Reclaim reclaim) {
-            line.attached.add(reclaim.session());
+            connection.attached.add(reclaim.session());
         }
         answer.accept(result);
         node.cluster().push(applied.pushes());
@@ -170,7 +170,7 @@ public final class FakeCall {
         } else if (!session.secret().equals(CommonCodec.decode(attach.getSecret()))) {
             refuse(ErrorCode.UNAUTHENTICATED, "that is not the secret of session " + session.id());
         } else {
-            line.attached.add(session.id());
+            connection.attached.add(session.id());
             answer(V1.Result.newBuilder()
                     .setAttached(V1.Attached.getDefaultInstance())
                     .build());
@@ -228,11 +228,11 @@ public final class FakeCall {
 
     /** Whether this node may still answer it: its line is open. */
     public boolean canBeAnswered() {
-        return !line.isOver();
+        return !connection.isOver();
     }
 
     private void send(V1.Answer.Builder answer) {
-        line.reply(V1.ControlReply.newBuilder().addAnswers(answer.setId(message.getId())));
+        connection.reply(V1.ControlReply.newBuilder().addAnswers(answer.setId(message.getId())));
     }
 
     @Override

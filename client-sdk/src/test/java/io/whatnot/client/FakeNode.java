@@ -39,8 +39,8 @@ public final class FakeNode {
 
     private final FakeCluster cluster;
     private final String endpoint;
-    private final List<ControlLine> lines = new ArrayList<>();
-    private final List<WatchLine> watchLines = new ArrayList<>();
+    private final List<ControlConnection> connections = new ArrayList<>();
+    private final List<WatchConnection> watchConnections = new ArrayList<>();
     private final List<FakeCall> calls = new ArrayList<>();
     private final List<FakeWatch> watches = new ArrayList<>();
     private final List<Rule> rules = new ArrayList<>();
@@ -132,8 +132,8 @@ public final class FakeNode {
     /** All lines to it break. */
     public void breakLines() {
         StreamFailure why = new StreamFailure(Kind.UNREACHABLE, "the line broke");
-        List.copyOf(lines).forEach(line -> line.end(why));
-        List.copyOf(watchLines).forEach(line -> line.end(why));
+        List.copyOf(connections).forEach(connection -> connection.end(why));
+        List.copyOf(watchConnections).forEach(connection -> connection.end(why));
     }
 
     /** Tells all its clients that the leader is there. */
@@ -142,8 +142,9 @@ public final class FakeNode {
                 .setEndpoint(leader)
                 .setHere(leader.equals(endpoint))
                 .build();
-        List.copyOf(lines)
-                .forEach(line -> line.reply(V1.ControlReply.newBuilder().setLeader(hint)));
+        List.copyOf(connections)
+                .forEach(connection ->
+                        connection.reply(V1.ControlReply.newBuilder().setLeader(hint)));
     }
 
     /** It has applied so much less than the others. */
@@ -163,9 +164,9 @@ public final class FakeNode {
     }
 
     public void push(long session, long sequence, V1.Result result) {
-        for (ControlLine line : List.copyOf(lines)) {
-            if (line.attached.contains(session)) {
-                line.reply(V1.ControlReply.newBuilder()
+        for (ControlConnection connection : List.copyOf(connections)) {
+            if (connection.attached.contains(session)) {
+                connection.reply(V1.ControlReply.newBuilder()
                         .addPushes(V1.Push.newBuilder()
                                 .setSession(session)
                                 .setSequence(sequence)
@@ -185,8 +186,8 @@ public final class FakeNode {
         for (FakeWatch watch : behind) {
             progress.addBehind(watch.id());
         }
-        List.copyOf(watchLines)
-                .forEach(line -> line.reply(
+        List.copyOf(watchConnections)
+                .forEach(connection -> connection.reply(
                         V1.WatchReply.newBuilder().setProgress(progress).build()));
     }
 
@@ -203,7 +204,7 @@ public final class FakeNode {
 
     /** How many lines are open, of either kind. */
     public int openLines() {
-        return lines.size() + watchLines.size();
+        return connections.size() + watchConnections.size();
     }
 
     /** Every call that came, in order. */
@@ -240,27 +241,27 @@ public final class FakeNode {
     // ---- lines
 
     FrameStream<V1.ControlFrame> control(FrameListener<V1.ControlReply> listener) {
-        ControlLine line = new ControlLine(listener);
-        return connected(line, lines);
+        ControlConnection connection = new ControlConnection(listener);
+        return connected(connection, connections);
     }
 
     FrameStream<V1.WatchFrame> watch(FrameListener<V1.WatchReply> listener) {
-        WatchLine line = new WatchLine(listener);
-        return connected(line, watchLines);
+        WatchConnection connection = new WatchConnection(listener);
+        return connected(connection, watchConnections);
     }
 
-    private <L extends Line<?, ?>> L connected(L line, List<L> open) {
+    private <L extends Connection<?, ?>> L connected(L connection, List<L> open) {
         connects++;
         onConnect.run();
         switch (door) {
-            case OPEN -> open.add(line);
-            case CLOSED -> line.end(new StreamFailure(Kind.UNREACHABLE, "nobody is there"));
+            case OPEN -> open.add(connection);
+            case CLOSED -> connection.end(new StreamFailure(Kind.UNREACHABLE, "nobody is there"));
             case NOWHERE, REFUSING -> {
                 // it is found out later, or never
             }
             case NONSENSE -> throw new IllegalArgumentException(endpoint + " does not resolve");
         }
-        return line;
+        return connection;
     }
 
     CompletableFuture<V1.StatusReply> status() {
@@ -295,11 +296,11 @@ public final class FakeNode {
     }
 
     /** The node's end of a stream. */
-    private abstract static class Line<Q, P> implements FrameStream<Q> {
+    private abstract static class Connection<Q, P> implements FrameStream<Q> {
         private final FrameListener<P> listener;
         private boolean over;
 
-        Line(FrameListener<P> listener) {
+        Connection(FrameListener<P> listener) {
             this.listener = listener;
         }
 
@@ -338,11 +339,11 @@ public final class FakeNode {
     }
 
     /** A control stream. */
-    final class ControlLine extends Line<V1.ControlFrame, V1.ControlReply> {
+    final class ControlConnection extends Connection<V1.ControlFrame, V1.ControlReply> {
         final Set<Long> attached = new HashSet<>();
         V1.@Nullable Hello hello;
 
-        ControlLine(FrameListener<V1.ControlReply> listener) {
+        ControlConnection(FrameListener<V1.ControlReply> listener) {
             super(listener);
         }
 
@@ -373,22 +374,22 @@ public final class FakeNode {
 
         @Override
         void end(StreamFailure why) {
-            lines.remove(this);
+            connections.remove(this);
             super.end(why);
         }
 
         @Override
         public void fail(StreamFailure why) {
-            lines.remove(this);
+            connections.remove(this);
             super.fail(why);
         }
     }
 
     /** A watch stream. */
-    final class WatchLine extends Line<V1.WatchFrame, V1.WatchReply> {
+    final class WatchConnection extends Connection<V1.WatchFrame, V1.WatchReply> {
         private final Map<Long, FakeWatch> open = new LinkedHashMap<>();
 
-        WatchLine(FrameListener<V1.WatchReply> listener) {
+        WatchConnection(FrameListener<V1.WatchReply> listener) {
             super(listener);
         }
 
@@ -443,13 +444,13 @@ public final class FakeNode {
 
         @Override
         void end(StreamFailure why) {
-            watchLines.remove(this);
+            watchConnections.remove(this);
             super.end(why);
         }
 
         @Override
         public void fail(StreamFailure why) {
-            watchLines.remove(this);
+            watchConnections.remove(this);
             super.fail(why);
         }
     }

@@ -8,14 +8,14 @@ import io.whatnot.core.protocol.v1.V1;
 
 /** One watch as a node knows it. */
 public final class FakeWatch {
-    private final FakeNode.WatchLine line;
+    private final FakeNode.WatchConnection connection;
     private final long id;
     private final V1.StartWatch start;
     long credit;
     boolean stopped;
 
-    FakeWatch(FakeNode.WatchLine line, long id, V1.StartWatch start) {
-        this.line = line;
+    FakeWatch(FakeNode.WatchConnection connection, long id, V1.StartWatch start) {
+        this.connection = connection;
         this.id = id;
         this.start = start;
         this.credit = start.getCredit();
@@ -37,11 +37,11 @@ public final class FakeWatch {
 
     /** Whether the client has stopped it, or broken its line off. */
     public boolean isOver() {
-        return stopped || line.isOver();
+        return stopped || connection.isOver();
     }
 
     public void started(long after) {
-        line.say(V1.WatchReply.newBuilder()
+        connection.say(V1.WatchReply.newBuilder()
                 .setStarted(V1.Started.newBuilder().setWatch(id).setAfter(after)));
     }
 
@@ -62,17 +62,17 @@ public final class FakeWatch {
             state.addElements(
                     V1.Element.newBuilder().setPath(path).setVersion(1).setModRevision(revision));
         }
-        line.say(V1.WatchReply.newBuilder().setState(state));
+        connection.say(V1.WatchReply.newBuilder().setState(state));
     }
 
     /** All that happened at a revision. */
     public void events(long revision, String... paths) {
-        line.say(V1.WatchReply.newBuilder().setEvents(eventsMessage(revision, true, paths)));
+        connection.say(V1.WatchReply.newBuilder().setEvents(eventsMessage(revision, true, paths)));
     }
 
     /** Some of what happened at a revision. */
     public void eventsPart(long revision, String... paths) {
-        line.say(V1.WatchReply.newBuilder().setEvents(eventsMessage(revision, false, paths)));
+        connection.say(V1.WatchReply.newBuilder().setEvents(eventsMessage(revision, false, paths)));
     }
 
     /** All that happened at a revision, in one frame for several watches of this line. */
@@ -81,7 +81,7 @@ public final class FakeWatch {
         for (FakeWatch other : others) {
             events.addWatches(other.id);
         }
-        line.say(V1.WatchReply.newBuilder().setEvents(events));
+        connection.say(V1.WatchReply.newBuilder().setEvents(events));
     }
 
     /** An event with a value of so many bytes. */
@@ -91,7 +91,7 @@ public final class FakeWatch {
                 .setValue(V1.Value.newBuilder()
                         .setBytes(ByteString.copyFrom(new byte[bytes]))
                         .setContentType("x"));
-        line.say(V1.WatchReply.newBuilder().setEvents(events));
+        connection.say(V1.WatchReply.newBuilder().setEvents(events));
     }
 
     private V1.Events.Builder eventsMessage(long revision, boolean last, String... paths) {
@@ -104,13 +104,13 @@ public final class FakeWatch {
     }
 
     public void say(V1.WatchReply.Builder reply) {
-        line.say(reply);
+        connection.say(reply);
     }
 
     /** The node ends it. */
     public void ended(ErrorCode code) {
-        line.forget(this);
-        line.say(V1.WatchReply.newBuilder()
+        connection.forget(this);
+        connection.say(V1.WatchReply.newBuilder()
                 .setEnded(V1.Ended.newBuilder()
                         .setWatch(id)
                         .setRefused(ResultCodec.encode(new Refused(code, "ended by the script")))));

@@ -11,6 +11,7 @@ import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Detail;
 import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.model.Value;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,6 +122,32 @@ final class LeaseTest {
         held.releaseAsync().join();
         assertThat(wait.join().token()).isGreaterThan(held.token());
         assertThat(wait.join().isHeld()).isTrue();
+    }
+
+    @Test
+    void aRequestThatIsLimitedByRateWaitsNoLongerThanItWants() {
+        a.next(FakeCall.of(LeaseCommand.Acquire.class), call -> call.refuse(ErrorCode.RATE_LIMITED, 5_000));
+        CompletableFuture<LeaseContext> impatient =
+                ns.lease("/x").waitTimeout(Duration.ZERO).acquireAsync();
+
+        cluster.clock.passMillis(200);
+
+        assertThat(UnknownOutcomeTest.failure(impatient).code()).isEqualTo(ErrorCode.RATE_LIMITED);
+    }
+
+    /** Until the cluster has heard that a wait was given up, its owner waits for it, and may not wait for anything else. */
+    @Test
+    void whoHasGivenUpAWaitMayAskAgainAtOnceWhateverBecomesOfTheCancel() {
+        LeaseContext held = others.lease("/x").acquireAsync().join();
+        CompletableFuture<LeaseContext> givenUp = ns.lease("/x").owner("me").acquireAsync();
+        a.next(FakeCall.of(LeaseCommand.Cancel.class), FakeCall.refused(ErrorCode.UNAVAILABLE));
+        givenUp.cancel(true);
+
+        CompletableFuture<LeaseContext> again = ns.lease("/x").owner("me").acquireAsync();
+        cluster.clock.passMillis(1_000);
+        held.releaseAsync().join();
+
+        assertThat(again).isCompletedWithValueMatching(LeaseContext::isHeld);
     }
 
     @Test
@@ -528,6 +555,27 @@ final class LeaseTest {
         held.releaseAsync().join();
         assertThat(ran).isEmpty();
         assertThat(cluster.leases()).isEmpty();
+    }
+
+    @Test
+    void aBodyThatRunsOnAnExecutorMayWriteWhereItsLeaseIs() throws Exception {
+        CompletableFuture<Long> result = ns.lease("/x")
+                .callAsync(
+                        Runnable::run, lease -> ns.put("/x", Value.of("mine")).version());
+        assertThat(result).isCompletedWithValue(1L);
+    }
+
+    @Test
+    void whoIsLockedOutByALeaseOfItsOwnClientIsToldHowToNameIt() {
+        LeaseContext held = acquire("/x");
+        CompletableFuture<?> put = ns.putAsync("/x", Value.of("1"), Put.with());
+        assertThatThrownBy(put::get)
+                .hasMessageContaining("This client holds the lock")
+                .hasMessageContaining("Put.with().lease(lease)");
+        assertThat(ns.putAsync("/x", Value.of("1"), Put.with().lease(held))).isCompleted();
+        assertThatThrownBy(others.putAsync("/x", Value.of("2"), Put.with())::get)
+                .hasMessageContaining("LOCKED")
+                .hasMessageNotContaining("this client's");
     }
 
     @Test

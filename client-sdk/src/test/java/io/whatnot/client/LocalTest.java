@@ -9,6 +9,9 @@ import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.model.WatchEvent;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +19,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The main things a user does, in one process. */
 final class LocalTest {
@@ -33,6 +37,57 @@ final class LocalTest {
         assertThat(ns.get("/config/rate").map(e -> e.value().text())).contains("0.19");
         assertThat(ns.children("/")).extracting(e -> e.path().toString()).containsExactly("/config");
         assertThat(ns.closest("/config/rate/x/y").path().toString()).isEqualTo("/config/rate");
+    }
+
+    @Test
+    void childrenAreFoundByWhatTheirNamesBeginWith() throws Exception {
+        for (String name : List.of("ab", "abc", "abd", "abd/below", "ac", "b")) {
+            ns.put("/jobs/" + name, Value.of("x"));
+        }
+        assertThat(names("ab", 10)).containsExactly("ab", "abc", "abd");
+        assertThat(names("ab", 2)).containsExactly("ab", "abc");
+        assertThat(names("a", 1)).containsExactly("ab");
+        assertThat(names("", 10)).containsExactly("ab", "abc", "abd", "ac", "b");
+        assertThat(names("x", 10)).isEmpty();
+    }
+
+    private List<String> names(String beginning, int limit) throws InterruptedException {
+        return ns.children("/jobs", beginning, limit, Consistency.LINEARIZABLE).stream()
+                .map(child -> child.path().name())
+                .toList();
+    }
+
+    @Test
+    void aBackupIsRestoredInAnotherCluster(@TempDir Path folder) throws Exception {
+        ns.put("/config/rate", Value.of("0.19"));
+        ns.pool("/quota").create(3);
+        Path file = folder.resolve("backup");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            assertThat(whatnot.admin().backup(out))
+                    .containsEntry("elements", 2L)
+                    .containsEntry("pools", 1L);
+        }
+        try (NamespaceManager other = NamespaceManager.local()) {
+            Admin.Restored restored = other.admin().restore(file);
+            assertThat(restored.counts()).containsEntry("elements", 2L).containsEntry("pools", 1L);
+            assertThat(restored.notes()).isEmpty();
+            assertThat(restored.complete()).isTrue();
+            assertThat(other.namespace("shop").get("/config/rate").orElseThrow().value())
+                    .isEqualTo(Value.of("0.19"));
+        }
+    }
+
+    @Test
+    void aManagerHasNamespacesOfItsOwnWhetherOrNotItReachesACluster() throws Exception {
+        Namespace own;
+        try (NamespaceManager unreachable = NamespaceManager.connect("127.0.0.1:1")) {
+            own = unreachable.namespace("shop", Accuracy.LOCAL);
+            own.put("/rate", Value.of("1"));
+            assertThat(unreachable.namespace("shop", Accuracy.LOCAL).exists("/rate"))
+                    .isTrue();
+            assertThat(ns.exists("/rate")).isFalse();
+        }
+        assertThatThrownBy(() -> own.exists("/rate")).hasMessageContaining("closed");
     }
 
     @Test

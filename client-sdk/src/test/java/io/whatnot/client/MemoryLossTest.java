@@ -66,6 +66,23 @@ final class MemoryLossTest {
     }
 
     @Test
+    void whoseSessionEndedBeforeTheClusterWasBackIsToldOfTheLossToo() {
+        LeaseContext lease = ns.lease("/x").acquireAsync().join();
+        cluster.nodes().forEach(FakeNode::isNowhere);
+        cluster.clock.passMillis(12_000);
+        assertThat(lease.lost()).isCompletedWithValue(LossReason.UNPROVEN);
+        cluster.nodes().forEach(FakeNode::comesBack);
+        loseEverything();
+        cluster.clock.passMillis(30_000);
+
+        CompletableFuture<?> put = ns.putAsync("/y", Value.of("1"), Put.with());
+        cluster.clock.passMillis(1_000);
+
+        assertThat(put).isCompleted();
+        assertThat(recoveries).containsExactly(new Recovered(7, List.of(), List.of()));
+    }
+
+    @Test
     void nothingElseGoesOutInTheSessionBeforeItIsReclaimed() {
         LeaseContext lease = ns.lease("/x").acquireAsync().join();
         int before = a.calls().size();

@@ -96,7 +96,7 @@ public final class ReadableMessagesTest {
         cluster.clock.pass(Duration.ofMinutes(91));
         WhatnotException failure = UnknownOutcomeTest.failure(second);
         assertThat(failure.code()).isEqualTo(ErrorCode.LOCK_TIMEOUT);
-        assertThat(failure.explanation()).isEqualTo("could not lock /a in shop within 1 h 30 min");
+        assertThat(failure.explanation()).isEqualTo("could not lock /a in shop within 1 h 30 min: ann (1) holds /a");
     }
 
     @Test

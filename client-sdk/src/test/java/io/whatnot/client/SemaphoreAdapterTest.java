@@ -93,7 +93,7 @@ final class SemaphoreAdapterTest {
         semaphore.acquire(2);
         assertThatThrownBy(() -> semaphore.release(3))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("can't release 3 permits of the pool at /quota: 2 are acquired by this client");
+                .hasMessageContaining("can't release 3 permits of the pool at /quota: this client has only 2");
         assertThat(semaphore.availablePermits()).isEqualTo(2);
         semaphore.release(2);
         assertThatThrownBy(semaphore::release).isInstanceOf(IllegalStateException.class);

@@ -36,6 +36,28 @@ final class SessionTest {
     }
 
     @Test
+    void theClientIsHealthyAsLongAsItsSessionIsConfirmedAndSaysWhyItIsNotBeforeAnythingIsLost() {
+        assertThat(client.health().problem())
+                .hasValueSatisfying(why -> assertThat(why).contains("no session yet"));
+        cluster.clock.passMillis(100);
+        assertThat(client.health().isHealthy()).isTrue();
+        LeaseContext lease = cluster.await(ns.lease("/x").acquireAsync());
+
+        cluster.nodes().forEach(FakeNode::isNowhere);
+        cluster.clock.passMillis(7_000);
+
+        assertThat(client.health().problem())
+                .hasValueSatisfying(why -> assertThat(why).contains("no node confirms session"));
+        assertThat(lease.isHeld()).isTrue();
+        cluster.nodes().forEach(FakeNode::comesBack);
+        cluster.clock.passMillis(2_500);
+        assertThat(client.health().isHealthy()).isTrue();
+
+        client.close();
+        assertThat(client.health().isHealthy()).isFalse();
+    }
+
+    @Test
     void itIsOpenedOnceByTheFirstCommandHoweverManyAreWaiting() {
         a.next(FakeCall.of(SessionCommand.Open.class), requestLost());
         put("/x");
@@ -59,6 +81,21 @@ final class SessionTest {
     }
 
     @Test
+    void whenItIsRefusedEachCallerGetsAnExceptionOfItsOwn() {
+        a.next(FakeCall.of(SessionCommand.Open.class), call -> {});
+        CompletableFuture<?> first = put("/x");
+        CompletableFuture<?> second = put("/y");
+        a.call(FakeCall.of(SessionCommand.Open.class)).refuse(ErrorCode.RESOURCE_EXHAUSTED, "too many sessions");
+
+        Throwable told = first.handle((done, why) -> why).join();
+        assertThat(told).hasMessageContaining("too many sessions");
+        assertThat(second.handle((done, why) -> why).join())
+                .as("two threads may wait, and each puts its own stack into it")
+                .hasMessage(told.getMessage())
+                .isNotSameAs(told);
+    }
+
+    @Test
     void anOpeningWhoseAnswerGotLostGivesTheSameSession() {
         a.next(FakeCall.of(SessionCommand.Open.class), answerLost());
         CompletableFuture<?> put = put("/x");
@@ -74,10 +111,20 @@ final class SessionTest {
         List<Namespace> shop = new ArrayList<>();
         ClientOptions usual = cluster.options();
         NamespaceManager member = cluster.client(new ClientOptions(
-                usual.endpoints(), "member", "", 10_000, 5_000, 0.01, true, recovered -> {}, reason -> {
+                usual.endpoints(),
+                "member",
+                "",
+                10_000,
+                5_000,
+                0.01,
+                true,
+                recovered -> {},
+                reason -> {
                     told.add(reason);
                     shop.get(0).putAsync("/members/1", Value.of("1"), Put.with().ephemeral());
-                }));
+                },
+                usual.loggers(),
+                usual.tracing()));
         shop.add(member.namespace("shop"));
         long session = shop.get(0).lease("/x").acquireAsync().join().id().session();
         shop.get(0)

@@ -49,7 +49,6 @@ final class ShortageAtRandomTest {
                     clock,
                     Runnable::run,
                     Runnable::run,
-                    Runnable::run,
                     InProcessWire.NOWHERE);
             engine.start();
             nodes = new InProcessWire(engine);

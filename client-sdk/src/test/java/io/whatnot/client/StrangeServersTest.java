@@ -90,7 +90,8 @@ final class StrangeServersTest {
         Server server = NettyServerBuilder.forAddress(loopback()).build().start();
         try {
             WhatnotException failure = failure(server.getPort());
-            assertThat(failure).hasMessageContaining("clients connect to a node's client port, not to its raft port");
+            assertThat(failure)
+                    .hasMessageContaining("clients need a node's client port, and other nodes need its raft port");
             ReadableMessagesTest.assertReadable(String.valueOf(failure.getMessage()));
         } finally {
             stop(server);

@@ -167,7 +167,7 @@ final class TransactionsTest {
                 .hasMessageContaining("ttl");
         assertThatThrownBy(() -> Op.put("/a", Value.of("1"), Put.with().owner("me")))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("give the transaction one");
+                .hasMessageContaining("set the owner of the transaction");
         assertThatThrownBy(() -> Op.get("a")).isInstanceOf(PathException.class);
         assertThatThrownBy(() -> Compare.exists("/a/")).isInstanceOf(PathException.class);
         assertThat(a.calls(FakeCall.of(Transaction.class))).isEmpty();

@@ -58,6 +58,19 @@ final class TransferTest {
         assertThat(to.get("/").orElseThrow().value()).isEqualTo(Value.of("root"));
     }
 
+    @Test
+    void whatIsImportedWithoutAValueHasNoneAfterwards() throws Exception {
+        to.put("/", Value.of("before"));
+        to.put("/a", Value.of("before"), Put.with().ttl(Duration.ofHours(1)));
+
+        assertThat(imported(to, "{\"path\":\"/\"}\n{\"path\":\"/a\"}\n")).isEqualTo(2);
+
+        assertThat(to.get("/").orElseThrow().value()).isEqualTo(Value.NONE);
+        assertThat(to.get("/a").orElseThrow())
+                .satisfies(a -> assertThat(a.value()).isEqualTo(Value.NONE))
+                .satisfies(a -> assertThat(a.ttlMillis()).isZero());
+    }
+
     private static List<List<Object>> told(Namespace namespace) throws InterruptedException {
         return namespace.subtree("/").stream()
                 .map((ElementView element) -> List.<Object>of(element.path(), element.value(), element.ttlMillis()))
@@ -93,14 +106,14 @@ final class TransferTest {
     @Test
     void aLineThatCanNotBeReadIsNamedWithWhatIsWrong() {
         for (List<String> wrong : List.of(
-                List.of("{\"path\":\"/b", "no JSON"),
-                List.of("[]", "a JSON object was expected"),
-                List.of("{\"text\":\"x\"}", "there is no path"),
+                List.of("{\"path\":\"/b", "invalid JSON"),
+                List.of("[]", "this is not a JSON object"),
+                List.of("{\"text\":\"x\"}", "the path is missing"),
                 List.of("{\"path\":\"/b\",\"colour\":\"red\"}", "unknown property colour"),
                 List.of("{\"path\":\"/b\",\"text\":\"x\",\"base64\":\"eA==\"}", "both text and base64"),
-                List.of("{\"path\":\"/b\",\"ttl\":\"1\"}", "ttl is no whole number"),
-                List.of("{\"path\":\"/b\",\"path\":\"/c\"}", "no JSON"),
-                List.of("{\"path\":\"/b\"} x", "no JSON"),
+                List.of("{\"path\":\"/b\",\"ttl\":\"1\"}", "ttl is not a whole number"),
+                List.of("{\"path\":\"/b\",\"path\":\"/c\"}", "invalid JSON"),
+                List.of("{\"path\":\"/b\"} x", "invalid JSON"),
                 List.of("{\"path\":\"b\"}", "\"b\""))) {
             assertThatThrownBy(() -> imported(to, "{\"path\":\"/a\"}\n\n" + wrong.get(0) + "\n"))
                     .as(wrong.get(0))

@@ -3,7 +3,9 @@ package io.whatnot.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whatnot.client.internal.ClientOptions;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.FeatureLevel;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -51,6 +53,47 @@ final class UnreachableClusterTest {
         assertThat(asked).isNotDone();
         cluster.clock.passMillis(900);
         assertUnavailable(asked);
+    }
+
+    @Test
+    void aSemaphoreSaysNoWhenTheClusterHasNotAnsweredInTime() throws Exception {
+        cluster.found(FeatureLevel.NEWEST);
+        Namespace other = cluster.client().namespace("shop");
+        other.pool("/pool").create(1);
+        other.pool("/pool").claim(1).acquireAsync().join();
+        ClientOptions usual = cluster.options();
+        Namespace patient = cluster.client(
+                        new ClientOptions(usual.endpoints(), "bob", "", 3_600_000, 5_000, usual.drift()))
+                .namespace("shop");
+        CompletableFuture<Boolean> acquired = new CompletableFuture<>();
+        Thread waits = new Thread(() -> {
+            try {
+                acquired.complete(patient.semaphore("/pool").tryAcquire(1, Duration.ofSeconds(2)));
+            } catch (InterruptedException | RuntimeException e) {
+                acquired.completeExceptionally(e);
+            }
+        });
+        waits.start();
+        while (!acquired.isDone()
+                && (cluster.state().locks().waitingCount() == 0 || waits.getState() != Thread.State.WAITING)) {
+            Thread.sleep(1); // until the client knows that it waits
+        }
+        cluster.nodes().forEach(FakeNode::isNowhere);
+        for (int i = 0; i < 2_000 && !acquired.isDone(); i++) {
+            Thread.sleep(5);
+            cluster.clock.passMillis(50);
+        }
+        assertThat(acquired.get(0, TimeUnit.SECONDS)).isFalse();
+    }
+
+    @Test
+    void aRateLimiterSaysNoInTimeAlthoughNoNodeAnswers() throws Exception {
+        try (NamespaceManager client =
+                NamespaceManager.builder().requestTimeout(Duration.ofMinutes(2)).connect("127.0.0.1:1")) {
+            RateLimiter limiter = client.namespace("shop").rateLimiter("/limits/mail", 3, Duration.ofMinutes(1));
+            assertThat(limiter.tryAcquireAsync(1, Duration.ofMillis(100)).get(30, TimeUnit.SECONDS))
+                    .isFalse();
+        }
     }
 
     @Test

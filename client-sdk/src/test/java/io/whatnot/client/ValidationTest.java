@@ -46,6 +46,15 @@ final class ValidationTest {
     }
 
     @Test
+    @SuppressWarnings("NullAway") // as callers without such a check do
+    void anArgumentThatIsNullIsNamed() {
+        assertThatThrownBy(() -> ns.put(null, Value.of("1"))).hasMessage("path must not be null");
+        assertThatThrownBy(() -> ns.put("/x", null)).hasMessageStartingWith("value must not be null");
+        assertThatThrownBy(() -> Value.of(null)).hasMessage("text must not be null");
+        assertThatThrownBy(() -> Value.of((byte[]) null, "")).hasMessage("bytes must not be null");
+    }
+
+    @Test
     void aValueThatIsTooLargeIsRefusedWithItsSize() {
         assertRefused(() -> ns.put("/x", Value.of(new byte[(1 << 20) + 1], "")), "1048577 bytes");
     }

@@ -186,6 +186,49 @@ final class WatchTest {
         assertThat(seen.lines).containsExactly("resynced 0..3", "state 3[/a/1]");
     }
 
+    /** A service that starts before its first configuration is written. */
+    @Test
+    void whatHappensAfterTheStateOfAnEmptyClusterIsToldByTheNextNode() {
+        WatchSubscription watch = ns.watch("/a").initialState().start(seen);
+        a.watch().state(0);
+        assertThat(watch.started()).isCompletedWithValue(Revision.NONE);
+        a.cannotBeReached();
+        cluster.clock.passMillis(100);
+        assertThat(b.watch().start().getInitialState()).isTrue();
+        b.watch().state(3, "/a/1");
+        assertThat(seen.lines).containsExactly("state 0[]", "resynced 0..3", "state 3[/a/1]");
+    }
+
+    @Test
+    void aListenerThatFailsIsToldWhatComesNext() {
+        List<String> told = new ArrayList<>();
+        WatchSubscription watch = ns.watch("/a").initialState().start(new WatchListener() {
+            @Override
+            public void resynced(Revision last, Revision now) {
+                told.add("resynced");
+                throw new IllegalStateException("a bug of the application, as the test wants it");
+            }
+
+            @Override
+            public void initialState(Revision at, List<ElementView> elements) {
+                told.add("state " + at);
+                throw new IllegalStateException("a bug of the application, as the test wants it");
+            }
+
+            @Override
+            public void events(Revision at, List<WatchEvent> events) {
+                told.add("events " + at);
+            }
+        });
+        a.watch().state(0);
+        assertThat(watch.started()).isCompletedWithValue(Revision.NONE);
+        a.cannotBeReached();
+        cluster.clock.passMillis(100);
+        b.watch().state(3);
+        b.watch().events(4, "/a");
+        assertThat(told).containsExactly("state 0", "resynced", "state 3", "events 4");
+    }
+
     @Test
     void aNodeThatGoesSilentIsLeftForAnother() {
         start();

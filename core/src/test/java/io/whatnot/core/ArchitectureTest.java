@@ -3,6 +3,7 @@ package io.whatnot.core;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -10,15 +11,21 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.whatnot.core.engine.Engine;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Arrays;
@@ -50,7 +57,7 @@ class ArchitectureTest {
     /** The packages of protocol that protoc writes. */
     private static final String[] GENERATED = {"io.whatnot.core.protocol.v1..", "io.whatnot.core.protocol.log.."};
 
-    private static final List<String> CONCERNS = List.of("tree", "lock", "session");
+    private static final List<String> CONCERNS = List.of("tree", "lock", "session", "access");
 
     private static final JavaClasses CORE = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -65,7 +72,7 @@ class ArchitectureTest {
                 .resideInAPackage(MODEL)
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage(MODEL, "java..", "org.jspecify..")
+                .resideInAnyPackage(MODEL, "java..", "javax.crypto..", "org.jspecify..")
                 .check(CORE);
     }
 
@@ -133,7 +140,80 @@ class ArchitectureTest {
         assertThat(CORE.getPackage("io.whatnot.core.state").getSubpackages().stream()
                         .map(JavaPackage::getRelativeName))
                 .as("a new concern is to be held by the rules above too")
-                .containsExactlyInAnyOrder("tree", "lock", "session", "map");
+                .containsExactlyInAnyOrder("tree", "lock", "session", "access", "map");
+    }
+
+    @Test
+    void theClassesOfTheStateFormNoCycle() {
+        slices().assignedFrom(new SliceAssignment() {
+                    @Override
+                    public SliceIdentifier getIdentifierOf(JavaClass type) {
+                        String name = type.getName().replaceFirst("\\$.*", "");
+                        // A setting knows where its value is, and the settings what each may be: one concept in two
+                        // files.
+                        return type.getPackageName().equals("io.whatnot.core.state")
+                                ? SliceIdentifier.of(name.replaceFirst("Settings$", "Setting"))
+                                : SliceIdentifier.ignore();
+                    }
+
+                    @Override
+                    public String getDescription() {
+                        return "the classes of the state";
+                    }
+                })
+                .should()
+                .beFreeOfCycles()
+                .check(CORE);
+    }
+
+    /** But for a transaction, which consists of commands about elements. */
+    @Test
+    void familiesOfCommandsDontCallEachOther() {
+        List<JavaClass> families = CORE.stream()
+                .filter(type -> type.getPackageName().equals("io.whatnot.core.state")
+                        && type.getSimpleName().endsWith("Commands"))
+                .toList();
+        assertThat(families).isNotEmpty();
+        for (JavaClass family : families) {
+            assertThat(family.getDirectDependenciesToSelf().stream()
+                            .map(dependency ->
+                                    dependency.getOriginClass().getName().replaceFirst("\\$.*", ""))
+                            .filter(user -> !user.equals(family.getName()))
+                            .map(user -> user.substring(user.lastIndexOf('.') + 1))
+                            .distinct())
+                    .as("what uses %s", family.getSimpleName())
+                    .contains("NamespaceStateMachine")
+                    .isSubsetOf(
+                            "NamespaceStateMachine",
+                            family.getSimpleName().equals("ElementCommands") ? "TransactionCommands" : "");
+        }
+    }
+
+    @Test
+    void thePartsOfTheEngineUseEachOtherInOneDirection() {
+        layeredArchitecture()
+                .consideringOnlyDependenciesInLayers()
+                .layer("Engine")
+                .definedBy(belongToAnyOf(Engine.class))
+                .layer("ingress")
+                .definedBy("io.whatnot.core.engine.ingress..")
+                .layer("watch")
+                .definedBy("io.whatnot.core.engine.watch..")
+                .layer("read")
+                .definedBy("io.whatnot.core.engine.read..")
+                .layer("leader")
+                .definedBy("io.whatnot.core.engine.leader..")
+                .whereLayer("Engine")
+                .mayNotBeAccessedByAnyLayer()
+                .whereLayer("ingress")
+                .mayOnlyBeAccessedByLayers("Engine")
+                .whereLayer("watch")
+                .mayOnlyBeAccessedByLayers("Engine")
+                .whereLayer("read")
+                .mayOnlyBeAccessedByLayers("Engine", "ingress", "watch")
+                .whereLayer("leader")
+                .mayOnlyBeAccessedByLayers("Engine", "ingress", "read")
+                .check(CORE);
     }
 
     @Test

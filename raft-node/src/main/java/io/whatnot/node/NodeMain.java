@@ -1,10 +1,12 @@
 package io.whatnot.node;
 
+import io.whatnot.core.wire.TlsFiles;
 import io.whatnot.node.config.ConfigException;
 import io.whatnot.node.config.ConfigReader;
 import io.whatnot.node.config.NodeConfig;
-import io.whatnot.node.raft.ForcedReformingTool;
+import io.whatnot.node.raft.recovery.UnsafeRecoveryTool;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -16,27 +18,30 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
  * A node as a program. Exit codes: 0 stopped as asked, 1 it could not start or go on, 2 its configuration is wrong.
  */
 public final class NodeMain {
-    private static final String WITHOUT = "--go-on-without=";
-    private static final String CONFIRMED = "--what-they-knew-may-be-lost";
+    private static final String WITHOUT = "--force-new-quorum-without=";
+    private static final String CONFIRMED = "--accept-data-loss";
 
     private NodeMain() {}
 
     /** Runs a node until it is asked to stop, by SIGTERM or SIGINT. */
     public static void main(String[] arguments) throws InterruptedException {
         acceptClassesOfJRaft();
-        setUpLogging();
-        Logger log = LoggerFactory.getLogger(NodeMain.class);
         List<String> list = List.of(arguments);
+        try {
+            setUpLogging(list);
+        } catch (IOException e) {
+            System.err.println(e.getMessage());
+            System.exit(2);
+            return;
+        }
+        Logger log = LoggerFactory.getLogger(NodeMain.class);
         if (list.contains("--help")) {
-            System.out.println("Runs a node of a Whatnot cluster.\n\n"
-                    + "  --config=FILE\n"
-                    + "  --check     only check the configuration\n"
-                    + "  --fresh     forget what the data folder says and found a new cluster\n"
-                    + "  --join      come to a cluster that is there, as a new node\n"
-                    + "  "
-                    + WITHOUT
-                    + "NODE,...  starts nothing, but tells the voters that are left, through this node, which runs, to"
-                    + " go on\n              without those that are dead for good; with " + CONFIRMED + "\n"
+            System.out.println("Runs a node of a Whatnot cluster.\n\n  --config=FILE\n  --check     only check the"
+                    + " configuration\n  --fresh     delete this node's data and create a new cluster; start"
+                    + " all nodes with it\n  --join      join an existing cluster as a new node\n  " + WITHOUT
+                    + "NODE,...\n              starts no node: removes these dead voters, which will never come"
+                    + " back, and lets the\n              remaining voters elect a leader. This node must be"
+                    + " running. Requires " + CONFIRMED + "\n"
                     + ConfigReader.describe());
             return;
         }
@@ -60,25 +65,27 @@ public final class NodeMain {
             return;
         }
         if (list.contains("--check")) {
-            System.out.println("the configuration is fine");
+            System.out.println("the configuration is valid");
             return;
         }
         if (without != null) {
-            System.exit(goOnWithout(config, List.of(without.split(",", -1)), list.contains(CONFIRMED)));
+            System.exit(forceNewQuorum(config, List.of(without.split(",", -1)), list.contains(CONFIRMED)));
             return;
         }
         run(config, log);
     }
 
-    /** Tells the voters that are left, through this node, which runs, to go on without the others. */
-    private static int goOnWithout(NodeConfig config, List<String> dead, boolean confirmed) {
+    /** Asks the remaining voters, through this running node, to form a new quorum without the dead ones. */
+    private static int forceNewQuorum(NodeConfig config, List<String> dead, boolean confirmed) {
         if (!confirmed) {
-            System.err.println(ForcedReformingTool.WARNING + " To do it say so with " + CONFIRMED);
+            System.err.println(UnsafeRecoveryTool.WARNING + " To go ahead, add " + CONFIRMED + ".");
             return 2;
         }
-        try {
+        try (TlsFiles files = WhatnotNode.tlsFiles(config)) {
             System.out.println("the voters are "
-                    + ForcedReformingTool.run(config.cluster(), config.self().raft(), dead) + ", and elect a leader");
+                    + UnsafeRecoveryTool.run(
+                            config.cluster(), config.self().raft(), dead, WhatnotNode.transport(config, files))
+                    + ", and elect a leader");
             return 0;
         } catch (IOException e) {
             System.err.println(e.getMessage());
@@ -128,7 +135,7 @@ public final class NodeMain {
         if (why != null) {
             log.error("the node stops: {}", why);
         } else {
-            log.info("the node is stopping; leadership is handed over first if it is here");
+            log.info("the node is stopping; if it is the leader, it first hands over leadership");
         }
         node.close();
         log.info("the node has stopped");
@@ -147,7 +154,13 @@ public final class NodeMain {
     }
 
     /** Readable lines, unless somebody has set it up otherwise. Before the first logger is made. */
-    private static void setUpLogging() {
+    private static void setUpLogging(List<String> arguments) throws IOException {
+        for (String argument : arguments) {
+            if (argument.startsWith("--config=")) {
+                LogLevels.beside(Path.of(argument.substring("--config=".length())))
+                        .forEach(NodeMain::set);
+            }
+        }
         set("showDateTime", "true");
         set("dateTimeFormat", "yyyy-MM-dd HH:mm:ss.SSS");
         set("showThreadName", "false");
@@ -157,6 +170,7 @@ public final class NodeMain {
         // It reports each lost leadership as an error. What is a problem, this node reports in its own words.
         set("log.com.alipay.sofa.jraft.core.NodeImpl", "off");
         set("log.io.grpc", "warn");
+        set("log.io.scalecube", "error"); // it warns of each node that does not answer at once
         set("log.io.netty", "warn");
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();

@@ -54,8 +54,8 @@ final class OutOfMemoryExit {
             .collect(Collectors.toUnmodifiableSet());
 
     /** Made beforehand: there is no memory left to make it when it is needed. */
-    private static final byte[] MESSAGE = ("The node's heap is full, so the process ends (exit code " + EXIT_CODE
-                    + "). Start it again with more heap (-Xmx), or delete elements first.\n")
+    private static final byte[] MESSAGE = ("The node's heap is full, so the process exits with code " + EXIT_CODE
+                    + ". Start it again with more heap (-Xmx), or delete elements first.\n")
             .getBytes(StandardCharsets.UTF_8);
 
     private OutOfMemoryExit() {}

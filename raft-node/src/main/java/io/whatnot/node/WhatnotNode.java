@@ -4,28 +4,40 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.whatnot.core.engine.Engine;
 import io.whatnot.core.engine.HeapBudget;
 import io.whatnot.core.engine.QueueLog;
+import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.Tracing;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.GrpcWire;
+import io.whatnot.core.wire.TlsFiles;
+import io.whatnot.node.access.AccessControl;
+import io.whatnot.node.access.NodeHosts;
 import io.whatnot.node.config.NodeConfig;
+import io.whatnot.node.http.AdminServer;
+import io.whatnot.node.net.NodeTransport;
 import io.whatnot.node.net.PeerChannels;
 import io.whatnot.node.raft.FatalError;
 import io.whatnot.node.raft.RaftLog;
 import io.whatnot.node.raft.RaftLogOptions;
 import io.whatnot.node.raft.RaftMember;
 import io.whatnot.node.rpc.ClientServer;
-import io.whatnot.node.rpc.NodeHosts;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
+import java.util.ServiceLoader;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,43 +53,90 @@ public final class WhatnotNode implements AutoCloseable {
 
     private final NodeConfig config;
     private final SystemScheduler scheduler = new SystemScheduler("whatnot-ticker");
-    private final ExecutorService replies = threads(2, "whatnot-replies-");
     private final ExecutorService reads = threads(2, "whatnot-reads-");
     private final ExecutorService watches = threads(1, "whatnot-watches-");
     private final ExecutorService queueSteps = threads(1, "whatnot-queue-log-");
-    private final GrpcWire peers = new GrpcWire(PeerChannels::open);
+    private final @Nullable TlsFiles tlsFiles;
+    private final GrpcWire peers;
     private final RaftLog log;
     private final Engine engine;
+    private final AccessControl access;
     private final ClientServer server;
+    private final @Nullable AdminServer http;
 
-    private WhatnotNode(NodeConfig config, FatalError fatal, int levelMax) throws IOException {
+    private WhatnotNode(NodeConfig config, @Nullable Consumer<AuditRecord> audit, FatalError fatal, int levelMax)
+            throws IOException {
         this.config = config;
-        this.log = new RaftLog(raftOptions(config, levelMax), fatal);
-        this.engine = new Engine(
-                new Engine.Options(config.cluster(), config.self().client(), config.electionTimeoutMillis())
-                        .withLevelMax(levelMax),
-                log,
-                scheduler,
-                replies,
-                reads,
-                watches,
-                peers);
-        if (config.queueLog()) {
-            engine.logQueues(new QueueLog(queueSteps, LoggerFactory.getLogger("whatnot.queue")::info));
-        }
+        Deque<Runnable> opened = new ArrayDeque<>(); // the latest first
+        opened.push(this::stopThreads);
         try {
-            this.server = new ClientServer(
+            this.tlsFiles = tlsFiles(config);
+            if (tlsFiles != null) {
+                opened.push(tlsFiles::close);
+            }
+            NodeTransport transport = transport(config, tlsFiles);
+            this.peers = new GrpcWire(
+                    endpoint -> PeerChannels.open(endpoint, transport.toNodes()), PeerChannels::callingLoop);
+            opened.push(peers::close);
+            this.log = new RaftLog(raftOptions(config, levelMax, transport), fatal);
+            opened.push(log::close);
+            this.engine = new Engine(
+                    new Engine.Options(config.cluster(), config.self().client(), config.electionTimeoutMillis())
+                            .withLevelMax(levelMax),
+                    log,
+                    scheduler,
+                    reads,
+                    watches,
+                    peers);
+            ServiceLoader.load(Tracing.class).findFirst().ifPresent(engine::trace);
+            if (config.queueLog()) {
+                engine.logQueues(new QueueLog(queueSteps, LoggerFactory.getLogger("whatnot.queue")::info));
+            }
+            this.access = new AccessControl(config, engine, audit);
+            opened.push(access::close);
+            NodeHosts hosts = hosts();
+            this.server = server(transport, hosts);
+            opened.push(server::close);
+            this.http = http(transport, hosts);
+        } catch (IOException | RuntimeException | Error e) {
+            opened.forEach(Runnable::run);
+            throw e;
+        }
+    }
+
+    private ClientServer server(NodeTransport transport, NodeHosts hosts) throws IOException {
+        try {
+            return new ClientServer(
                     Endpoints.address(config.listenClient()),
+                    transport.forClients(),
                     ClientServer.Limits.of(config.connectionsMax()),
                     engine,
-                    hosts(),
+                    config.cluster(),
+                    hosts,
+                    access.gatekeeper(),
                     this::status);
         } catch (IOException e) {
-            log.close();
-            stopThreads();
             throw new IOException(
                     "can't listen for clients at " + config.listenClient() + ": " + rootMessage(e)
-                            + ". Is a node running there already? Set listen.client to a free address of this machine",
+                            + ". Is another node running there? Set listen.client to a free address of this machine",
+                    e);
+        }
+    }
+
+    private @Nullable AdminServer http(NodeTransport transport, NodeHosts hosts) throws IOException {
+        String address = config.listenHttp();
+        if (address == null) {
+            return null;
+        }
+        try {
+            return new AdminServer(
+                    Endpoints.address(address),
+                    transport.forClients(),
+                    new AdminServer.Node(config.cluster(), engine, this::status, peers, access.gatekeeper(), hosts));
+        } catch (IOException e) {
+            throw new IOException(
+                    "can't listen for HTTP at " + address + ": " + rootMessage(e)
+                            + ". Set listen.http to a free address of this machine, or remove it",
                     e);
         }
     }
@@ -89,7 +148,7 @@ public final class WhatnotNode implements AutoCloseable {
      * @throws IOException if its folder or its addresses can't be used
      */
     public static WhatnotNode start(NodeConfig config, FatalError fatal) throws IOException {
-        return start(config, fatal, FeatureLevel.NEWEST);
+        return start(config, null, fatal, FeatureLevel.NEWEST);
     }
 
     /**
@@ -100,11 +159,51 @@ public final class WhatnotNode implements AutoCloseable {
      * @throws IOException if its folder or its addresses can't be used
      */
     public static WhatnotNode start(NodeConfig config, FatalError fatal, int levelMax) throws IOException {
+        return start(config, null, fatal, levelMax);
+    }
+
+    /** The same for an application; see {@link io.whatnot.core.embedded.NodeStarter}. */
+    static WhatnotNode start(NodeConfig config, @Nullable Consumer<AuditRecord> audit, FatalError fatal, int levelMax)
+            throws IOException {
+        if (Thread.currentThread().isInterrupted()) {
+            throw interrupted(null); // the JDK would fail each access to a file, and that look like a full disk
+        }
         warnOfTooFewDescriptors(config);
         warnOfTooSmallHeap(config);
-        WhatnotNode node = new WhatnotNode(config, fatal, levelMax);
-        node.engine.start();
+        warnOfStrangers(config);
+        WhatnotNode node;
+        try {
+            node = new WhatnotNode(config, audit, fatal, levelMax);
+        } catch (IOException e) {
+            throw Thread.currentThread().isInterrupted() ? interrupted(e) : e;
+        }
+        try {
+            node.engine.start();
+        } catch (RuntimeException | Error e) {
+            node.close();
+            throw e;
+        }
         return node;
+    }
+
+    private static IOException interrupted(@Nullable IOException failure) {
+        InterruptedIOException interrupted =
+                new InterruptedIOException("the thread that starts it is interrupted. Start it on another thread, or"
+                        + " clear the interrupt with Thread.interrupted()");
+        interrupted.initCause(failure);
+        return interrupted;
+    }
+
+    private static void warnOfStrangers(NodeConfig config) {
+        boolean isSafe = config.tls() != null && config.access() != null;
+        if (!isSafe && !(Endpoints.isLoopback(config.listenClient()) && Endpoints.isLoopback(config.listenRaft()))) {
+            LOG.warn(
+                    "this node has {}: everybody who can connect to {} or {} can {}. See docs/security.md",
+                    config.tls() == null ? "no TLS and no access control" : "no access control",
+                    config.listenClient(),
+                    config.listenRaft(),
+                    config.tls() == null ? "read and change everything" : "change everything");
+        }
     }
 
     private static void warnOfTooSmallHeap(NodeConfig config) {
@@ -112,8 +211,8 @@ public final class WhatnotNode implements AutoCloseable {
         long fits = heap.stateBytes(config.logOnDisk() ? 0 : config.logBytesMax());
         if (fits == heap.leastStateBytes()) {
             LOG.warn(
-                    "the heap of {} MiB has room for only {} MiB of state, beside up to {} MiB of log: give the node"
-                            + " more heap (-Xmx), or lower raft.logBytesMax",
+                    "the heap of {} MiB leaves only {} MiB for the state, because the log may use up to {}"
+                            + " MiB: give the node more heap (-Xmx), or lower raft.logBytesMax",
                     heap.heapBytes() >> 20,
                     fits >> 20,
                     (config.logOnDisk() ? 0 : config.logBytesMax()) >> 20);
@@ -124,15 +223,29 @@ public final class WhatnotNode implements AutoCloseable {
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                 && system.getMaxFileDescriptorCount() < config.connectionsMax() + DESCRIPTORS_BESIDES) {
             LOG.warn(
-                    "the process may have {} descriptors (ulimit -n), which is too few for {} connections and {}"
-                            + " besides; raise it, or lower connectionsMax",
+                    "the process may open {} file descriptors (ulimit -n), but needs {} for connections and"
+                            + " {} for other files; raise the limit, or lower connectionsMax",
                     system.getMaxFileDescriptorCount(),
                     config.connectionsMax(),
                     DESCRIPTORS_BESIDES);
         }
     }
 
-    private static RaftLogOptions raftOptions(NodeConfig config, int levelMax) {
+    /** The files for TLS that a configuration names; null if it names none. */
+    static @Nullable TlsFiles tlsFiles(NodeConfig config) throws IOException {
+        NodeConfig.Tls tls = config.tls();
+        return tls == null ? null : new TlsFiles(tls.certificate(), tls.key(), tls.authorities());
+    }
+
+    /** How the connections of a node with that configuration are secured. */
+    static NodeTransport transport(NodeConfig config, @Nullable TlsFiles files) throws IOException {
+        NodeConfig.Tls tls = config.tls();
+        return tls == null || files == null
+                ? NodeTransport.PLAIN_TEXT
+                : NodeTransport.tls(files, config.cluster(), tls.clientsShow());
+    }
+
+    private static RaftLogOptions raftOptions(NodeConfig config, int levelMax, NodeTransport transport) {
         List<RaftMember> members = config.nodes().stream()
                 .map(member -> new RaftMember(member.id(), member.client(), member.raft()))
                 .toList();
@@ -153,7 +266,12 @@ public final class WhatnotNode implements AutoCloseable {
                 levelMax,
                 config.fresh(),
                 config.join(),
-                config.autopilotDeadMillis());
+                config.autopilotDeadMillis(),
+                config.gossip() == null
+                        ? null
+                        : new RaftLogOptions.Gossip(
+                                config.gossip().seeds(), config.gossip().voters()),
+                transport);
     }
 
     /** Of all nodes that are known, those too that came later. */
@@ -181,6 +299,7 @@ public final class WhatnotNode implements AutoCloseable {
                 .setNode(config.node())
                 .setRole(log.role())
                 .setTerm(log.term())
+                .putAllCounters(log.counters())
                 .setVersion(Versions.OWN);
         for (RaftLog.Listed member : log.members()) {
             status.addMembers(V1.Member.newBuilder()
@@ -192,7 +311,7 @@ public final class WhatnotNode implements AutoCloseable {
         return status.build();
     }
 
-    /** The engine, for tests that look inside. */
+    /** The engine, for clients in the same process, and for tests that look inside. */
     public Engine engine() {
         return engine;
     }
@@ -205,7 +324,14 @@ public final class WhatnotNode implements AutoCloseable {
         }
         engine.close();
         server.close();
+        if (http != null) {
+            http.close();
+        }
         peers.close();
+        access.close();
+        if (tlsFiles != null) {
+            tlsFiles.close();
+        }
         stopThreads();
     }
 
@@ -223,7 +349,6 @@ public final class WhatnotNode implements AutoCloseable {
 
     private void stopThreads() {
         scheduler.close();
-        replies.shutdown();
         reads.shutdown();
         watches.shutdown();
         queueSteps.shutdown();

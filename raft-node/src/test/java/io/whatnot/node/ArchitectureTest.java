@@ -9,6 +9,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -18,9 +19,11 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import io.whatnot.core.engine.HeapBudget;
 import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.wire.Endpoints;
-import io.whatnot.node.raft.GrpcRaftRpcFactory;
-import io.whatnot.node.raft.IdleRaftTimerFactory;
+import io.whatnot.node.raft.FatalError;
 import io.whatnot.node.raft.RaftLog;
+import io.whatnot.node.raft.RaftLogOptions;
+import io.whatnot.node.raft.RaftMember;
+import io.whatnot.node.raft.recovery.UnsafeRecoveryTool;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -30,13 +33,20 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     private static final String NODE = "io.whatnot.node";
     private static final String RAFT = "io.whatnot.node.raft..";
+    private static final String TRANSPORT = "io.whatnot.node.raft.transport..";
     private static final String RPC = "io.whatnot.node.rpc..";
+    private static final String HTTP = "io.whatnot.node.http..";
     private static final String CONFIG = "io.whatnot.node.config..";
     private static final String NET = "io.whatnot.node.net..";
     private static final String JRAFT = "com.alipay..";
 
     /** What protoc writes. */
     private static final String GENERATED = "io.whatnot.node.raft.v1..";
+
+    /** What a node uses of its log. */
+    private static final Class<?>[] SHOWN = {
+        RaftLog.class, RaftLogOptions.class, RaftMember.class, FatalError.class, UnsafeRecoveryTool.class
+    };
 
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -56,16 +66,54 @@ class ArchitectureTest {
     }
 
     @Test
+    void thePartsOfTheLogUseEachOtherInOneDirection() {
+        layeredArchitecture()
+                .consideringOnlyDependenciesInLayers()
+                .layer("RaftLog")
+                .definedBy(belongToAnyOf(RaftLog.class))
+                .layer("recovery")
+                .definedBy("io.whatnot.node.raft.recovery..")
+                .layer("membership")
+                .definedBy("io.whatnot.node.raft.membership..")
+                .layer("gossip")
+                .definedBy("io.whatnot.node.raft.gossip..")
+                .layer("transport")
+                .definedBy(TRANSPORT)
+                .layer("log")
+                .definedBy("io.whatnot.node.raft.log..")
+                .whereLayer("RaftLog")
+                .mayNotBeAccessedByAnyLayer()
+                .whereLayer("recovery")
+                .mayOnlyBeAccessedByLayers("RaftLog")
+                .whereLayer("membership")
+                .mayOnlyBeAccessedByLayers("RaftLog", "recovery")
+                .whereLayer("gossip")
+                .mayOnlyBeAccessedByLayers("RaftLog")
+                .whereLayer("transport")
+                .mayOnlyBeAccessedByLayers("RaftLog", "recovery", "membership", "gossip")
+                .check(CLASSES);
+    }
+
+    @Test
+    void othersSeeOnlyWhatTheLogShowsThem() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(RAFT)
+                .should()
+                .dependOnClassesThat(resideInAPackage(RAFT).and(not(belongToAnyOf(SHOWN))))
+                .check(CLASSES);
+    }
+
+    @Test
     void whatTheLogShowsToOthersHasNothingOfJRaft() {
         noMethods()
                 .that()
                 .arePublic()
                 .and()
+                .areDeclaredInClassesThat(belongToAnyOf(SHOWN))
+                .and()
                 .areDeclaredInClassesThat()
                 .arePublic()
-                .and()
-                .areDeclaredInClassesThat(resideInAPackage(RAFT)
-                        .and(not(belongToAnyOf(GrpcRaftRpcFactory.class, IdleRaftTimerFactory.class))))
                 .should()
                 .haveRawReturnType(resideInAPackage(JRAFT))
                 .orShould()
@@ -80,7 +128,7 @@ class ArchitectureTest {
     void onlyTheNodeItselfKnowsTheLog() {
         noClasses()
                 .that()
-                .resideInAnyPackage(RPC, CONFIG)
+                .resideInAnyPackage(RPC, HTTP, CONFIG)
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage(RAFT)
@@ -94,7 +142,7 @@ class ArchitectureTest {
                 .resideInAPackage(RAFT)
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(NODE, RPC, CONFIG)
+                .resideInAnyPackage(NODE, RPC, HTTP, CONFIG)
                 .check(CLASSES);
     }
 
@@ -135,15 +183,7 @@ class ArchitectureTest {
     @Test
     void onlyTheTransportsKnowGrpcAndNetty() {
         noClasses()
-                .that(
-                        not(resideInAnyPackage(RPC, NET, GENERATED))
-                                .and(
-                                        not(
-                                                describe(
-                                                        "the transport between nodes",
-                                                        each -> each.getFullName()
-                                                                .matches(
-                                                                        "io\\.whatnot\\.node\\.raft\\.Raft(RpcClient|RpcServer|Stream)(\\$.*)?")))))
+                .that(not(resideInAnyPackage(RPC, HTTP, NET, GENERATED, TRANSPORT)))
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.grpc..", "io.netty..")
@@ -214,7 +254,7 @@ class ArchitectureTest {
     void theRulesLookAtTheClassesThatThereAre() {
         assertThat(CLASSES.contain(RaftLog.class)).isTrue();
         assertThat(CLASSES.contain(WhatnotNode.class)).isTrue();
-        assertThat(Arrays.stream(new String[] {RAFT, RPC, NET, CONFIG})
+        assertThat(Arrays.stream(new String[] {RAFT, RPC, HTTP, NET, CONFIG})
                         .allMatch(each -> CLASSES.stream().anyMatch(resideInAPackage(each))))
                 .isTrue();
     }

@@ -6,6 +6,7 @@ import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Result;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -16,9 +17,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "admin",
         mixinStandardHelpOptions = true,
-        description =
-                "For operators, on the machine of a node: ends what belongs to others, changes settings, and raises"
-                        + " the feature level.",
+        description = "For operators, on a node's machine: ends locks and sessions, changes settings, and"
+                + " raises the feature level.",
         subcommands = {
             AdminCommands.Revoke.class,
             AdminCommands.EndSession.class,
@@ -46,7 +46,7 @@ final class AdminCommands {
     @Command(
             name = "revoke",
             mixinStandardHelpOptions = true,
-            description = "Ends a lease, or takes a waiting request out of line, as leases and queue name it.")
+            description = "Ends a lease, or cancels a waiting request. The commands leases and queue show the numbers.")
     static final class Revoke extends OfOperator {
         @Parameters(paramLabel = "SESSION.NUMBER")
         private String lease = "";
@@ -55,7 +55,7 @@ final class AdminCommands {
         void run(Admin admin, PrintWriter out) throws InterruptedException {
             String[] parts = lease.split("\\.", -1);
             if (parts.length != 2 || !lease.matches("[0-9]{1,18}\\.[0-9]{1,18}")) {
-                throw new IllegalArgumentException("\"" + lease + "\" names no lease; write SESSION.NUMBER");
+                throw new IllegalArgumentException("\"" + lease + "\" is not a lease; write SESSION.NUMBER");
             }
             admin.revoke(new LeaseId(Long.parseLong(parts[0]), Long.parseLong(parts[1])));
             out.println("revoked " + lease);
@@ -66,7 +66,7 @@ final class AdminCommands {
     @Command(
             name = "end-session",
             mixinStandardHelpOptions = true,
-            description = "Ends a session and everything it owns.")
+            description = "Ends a session with all its locks and ephemeral elements.")
     static final class EndSession extends OfOperator {
         @Parameters(paramLabel = "SESSION")
         private long session;
@@ -82,7 +82,7 @@ final class AdminCommands {
     @Command(
             name = "drop",
             mixinStandardHelpOptions = true,
-            description = "Removes a namespace with everything in it, whoever holds locks there.")
+            description = "Deletes a namespace with everything in it, even if clients hold locks there.")
     static final class Drop extends OfOperator {
         @Parameters(paramLabel = "NAMESPACE")
         private String name = "";
@@ -98,7 +98,7 @@ final class AdminCommands {
     @Command(
             name = "namespace",
             mixinStandardHelpOptions = true,
-            description = "Describes a namespace; changes what is set for it, if that is given.")
+            description = "Describes a namespace, or changes its options.")
     static final class OfNamespace extends ConnectedCommand {
         /** Of a switch. */
         enum Position {
@@ -112,7 +112,8 @@ final class AdminCommands {
         @Option(
                 names = "--deadlock-break",
                 paramLabel = "on|off",
-                description = "Whether deadlocks are cut, or left to the requests' own time-outs.")
+                description =
+                        "Whether the cluster breaks deadlocks, or requests in a deadlock wait until they time out.")
         private @Nullable Position deadlockBreak;
 
         @Override
@@ -123,8 +124,11 @@ final class AdminCommands {
                     manager.admin().deadlockBreak(name, deadlockBreak == Position.on);
                 }
                 for (Result.NamespaceView view : manager.namespaces()) {
+                    if (view.name().equals(name) && isShownAsJson(view)) {
+                        return 0;
+                    }
                     if (view.name().equals(name)) {
-                        out.println(name + "  " + view.elements() + " elements, made at revision "
+                        out.println(name + "  " + view.elements() + " elements, created at revision "
                                 + view.createRevision() + ", deadlock break "
                                 + (view.deadlockBreak() ? Position.on : Position.off));
                         return 0;
@@ -140,12 +144,16 @@ final class AdminCommands {
     @Command(
             name = "settings",
             mixinStandardHelpOptions = true,
-            description = "Shows the settings of the cluster, and how much of the limits is used.")
+            description = "Shows the settings of the cluster, and how much of each limit is used.")
     static final class ShowSettings extends OfOperator {
         @Override
         void run(Admin admin, PrintWriter out) throws InterruptedException {
+            List<Result.SettingView> settings = admin.settings();
+            if (isShownAsJson(settings)) {
+                return;
+            }
             out.printf("%-18s %14s %14s  %s%n", "setting", "value", "used", "range");
-            for (Result.SettingView setting : admin.settings()) {
+            for (Result.SettingView setting : settings) {
                 out.printf(
                         "%-18s %14d %14s  %d to %d%n",
                         setting.name(),
@@ -161,7 +169,7 @@ final class AdminCommands {
     @Command(
             name = "set",
             mixinStandardHelpOptions = true,
-            description = "Changes settings of the cluster, all that are named or none.")
+            description = "Changes settings of the cluster: all of them, or none if one is invalid.")
     static final class ChangeSettings extends OfOperator {
         @Parameters(paramLabel = "NAME=VALUE", arity = "1..*")
         private Map<String, Long> settings = new LinkedHashMap<>();
@@ -177,7 +185,8 @@ final class AdminCommands {
     @Command(
             name = "level",
             mixinStandardHelpOptions = true,
-            description = "Raises the feature level of the cluster, for good, once all nodes support it: see status.")
+            description = "Raises the feature level of the cluster. It can't be lowered again. All nodes must"
+                    + " support the level; \"whatnot status\" shows this.")
     static final class Level extends OfOperator {
         @Parameters(paramLabel = "LEVEL")
         private int level;

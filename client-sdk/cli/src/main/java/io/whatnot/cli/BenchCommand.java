@@ -1,18 +1,21 @@
 package io.whatnot.cli;
 
-import io.whatnot.client.LeaseContext;
+import io.whatnot.cli.bench.Measurement;
+import io.whatnot.cli.bench.ResultFile;
+import io.whatnot.cli.bench.ResultTable;
+import io.whatnot.cli.bench.Watches;
+import io.whatnot.cli.bench.Workload;
+import io.whatnot.cli.bench.Workloads;
+import io.whatnot.client.Consistency;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
-import java.io.PrintWriter;
+import io.whatnot.core.model.ElementCommand;
+import io.whatnot.core.model.Value;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
-import org.HdrHistogram.ConcurrentHistogram;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -20,128 +23,257 @@ import picocli.CommandLine.Option;
 @Command(
         name = "bench",
         mixinStandardHelpOptions = true,
-        description = "Measures a cluster from outside, through the SDK.",
-        subcommands = {BenchCommand.Locks.class, StormCommand.class, StormSendersCommand.class})
+        description = {
+            "Measures the performance of a cluster with the SDK.",
+            "",
+            "Every benchmark first warms up until its rate is steady, then measures. It prints a line for each number"
+                    + " of workers: operations a second; latency; processor time that an operation takes in this process"
+                    + " and in each node; how often a thread waits for each operation, in all processes together; how many"
+                    + " commands share an entry of the log; the operations of the slowest and of the fastest worker."
+        },
+        subcommands = {
+            BenchCommand.Locks.class,
+            BenchCommand.Puts.class,
+            BenchCommand.Gets.class,
+            BenchCommand.Watch.class,
+            BenchCommand.Contended.class,
+            BenchCommand.Mixed.class,
+            BenchCommand.Suite.class,
+            StormCommand.class,
+            StormSendersCommand.class
+        })
 final class BenchCommand {
+    private static final int WORKERS_MAX = 10_000;
+    private static final int CLIENTS_MAX = 1_000;
+    private static final int WATCHERS_MAX = 10_000;
+
     private BenchCommand() {}
 
-    /** Lock and unlock, each worker on a path of its own. */
-    @Command(
-            name = "locks",
-            mixinStandardHelpOptions = true,
-            description = "Each worker locks and unlocks a path of its own, over and over; latency is of the lock.")
-    static final class Locks extends ConnectedCommand {
-        @Option(
-                names = "--workers",
-                split = ",",
-                defaultValue = "1,16,64,256",
-                description = "Default: ${DEFAULT-VALUE}.")
-        private int[] workers = {};
+    private static void check(boolean holds, String rule) {
+        if (!holds) {
+            throw new IllegalArgumentException(rule);
+        }
+    }
 
+    /** A workload and the numbers of workers to measure it with. */
+    private record Case(Workload workload, List<Integer> workers) {}
+
+    /** What all benchmarks have in common. */
+    private abstract static class Benchmark extends ConnectedCommand {
         @Option(
                 names = "--clients",
                 defaultValue = "3",
-                description = "Sessions they share; default: ${DEFAULT-VALUE}.")
+                description = "The number of sessions, which the workers share; default: ${DEFAULT-VALUE}.")
         private int clients;
 
         @Option(
                 names = "--warm-up",
                 paramLabel = "SECONDS",
-                defaultValue = "5",
-                description = "Default: ${DEFAULT-VALUE}.")
+                defaultValue = "60",
+                description = "The maximum warm-up of each case, in seconds. It ends earlier when the rate is steady,"
+                        + " but not before 8 s. Default: ${DEFAULT-VALUE}.")
         private double warmUp;
 
-        @Option(names = "--seconds", defaultValue = "10", description = "Of each case; default: ${DEFAULT-VALUE}.")
+        @Option(
+                names = "--seconds",
+                defaultValue = "10",
+                description = "The time of each measurement, in seconds; default: ${DEFAULT-VALUE}.")
         private double seconds;
+
+        @Option(
+                names = "--csv",
+                paramLabel = "FILE",
+                description = "Also write the results to this file, with a line for each process.")
+        private @Nullable Path csv;
+
+        /** What to measure, over these sessions. Refuses wrong options. */
+        abstract List<Case> cases(List<Namespace> sessions);
 
         @Override
         public Integer call() throws Exception {
-            if (clients < 1 || Arrays.stream(workers).anyMatch(count -> count < 1) || warmUp < 0 || seconds <= 0) {
-                throw new IllegalArgumentException(
-                        "--clients and --workers must be at least 1, --seconds more than 0, --warm-up not less");
-            }
-            PrintWriter out = out();
+            check(
+                    clients >= 1 && clients <= CLIENTS_MAX,
+                    "--clients is " + clients + ", but must be from 1 to " + CLIENTS_MAX);
+            check(warmUp >= 0, "--warm-up is " + warmUp + ", but can't be negative; 0 measures at once");
+            check(seconds > 0, "--seconds is " + seconds + ", but must be more than 0");
+            cases(List.of()); // options that are wrong are refused before the cluster is asked for anything
             List<NamespaceManager> managers = new ArrayList<>();
-            try {
-                List<Namespace> namespaces = new ArrayList<>();
+            try (ResultFile file = csv == null ? null : new ResultFile(csv)) {
+                List<Namespace> sessions = new ArrayList<>();
                 for (int i = 0; i < clients; i++) {
-                    NamespaceManager manager = connection().open();
+                    NamespaceManager manager = connection().openAlone();
                     managers.add(manager);
-                    namespaces.add(connection().namespace(manager));
+                    sessions.add(connection().namespace(manager));
                 }
-                managers.get(0).namespaces(); // a cluster that can't be reached is not waited for as locks are
-                new Run(namespaces, 64).measure(warmUp, 0);
-                out.println("workers   cycles/s   p50 us   p99 us    max us   errors");
-                long errors = 0;
-                for (int count : workers) {
-                    Run run = new Run(namespaces, count).measure(1, seconds);
-                    errors += run.errors.sum();
-                    out.println(String.format(
-                            Locale.ROOT,
-                            "%7d %10.0f %8d %8d %9d %8d",
-                            count,
-                            run.latency.getTotalCount() / seconds,
-                            run.latency.getValueAtPercentile(50) / 1000,
-                            run.latency.getValueAtPercentile(99) / 1000,
-                            run.latency.getMaxValue() / 1000,
-                            run.errors.sum()));
-                }
-                return errors == 0 ? 0 : 1;
+                managers.get(0).namespaces(); // fails soon if the cluster can't be reached; a lock would wait
+                return measure(cases(sessions), managers.get(0), file);
             } finally {
                 managers.forEach(NamespaceManager::close);
             }
         }
+
+        private int measure(List<Case> cases, NamespaceManager observer, @Nullable ResultFile file)
+                throws IOException, InterruptedException {
+            ResultTable table = new ResultTable(out(), observer.nodes().size());
+            long failures = 0;
+            for (Case each : cases) {
+                try {
+                    for (int workers : each.workers) {
+                        Measurement measured = Measurement.of(each.workload, workers, observer, warmUp, seconds);
+                        table.add(measured);
+                        if (file != null) {
+                            file.add(measured);
+                        }
+                        failures += measured.failures();
+                    }
+                } finally {
+                    each.workload.cleanUp();
+                }
+            }
+            table.end();
+            return failures == 0 ? 0 : 1;
+        }
     }
 
-    /** A closed loop: each worker begins its next cycle when its last one has ended. */
-    private static final class Run {
-        private final ConcurrentHistogram latency = new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(2), 3);
-        private final LongAdder errors = new LongAdder();
-        private final CountDownLatch live;
-        private volatile boolean measuring;
-        private volatile boolean stopped;
+    /** A benchmark of one workload. */
+    private abstract static class WithWorkers extends Benchmark {
+        @Option(
+                names = "--workers",
+                split = ",",
+                defaultValue = "1,16,64,256",
+                description = "The numbers of workers; each number is a case. A worker has one operation at a time."
+                        + " Default: ${DEFAULT-VALUE}.")
+        private List<Integer> workers = new ArrayList<>();
 
-        Run(List<Namespace> namespaces, int workers) {
-            live = new CountDownLatch(workers);
-            for (int i = 0; i < workers; i++) {
-                cycle(namespaces.get(i % namespaces.size()), "/bench/locks/worker" + i);
+        abstract Workload workload(List<Namespace> sessions);
+
+        @Override
+        final List<Case> cases(List<Namespace> sessions) {
+            for (int count : workers) {
+                check(
+                        count >= 1 && count <= WORKERS_MAX,
+                        "--workers has " + count + ", but each number must be from 1 to " + WORKERS_MAX);
             }
+            return List.of(new Case(workload(sessions), workers));
         }
+    }
 
-        Run measure(double before, double seconds) throws InterruptedException {
-            TimeUnit.MILLISECONDS.sleep((long) (before * 1000));
-            measuring = true;
-            TimeUnit.MILLISECONDS.sleep((long) (seconds * 1000));
-            measuring = false;
-            stopped = true;
-            if (!live.await(20, TimeUnit.SECONDS)) {
-                throw new IllegalStateException(live.getCount() + " workers don't stop");
-            }
-            return this;
+    /** A benchmark of one workload that writes values. */
+    private abstract static class WithValues extends WithWorkers {
+        @Option(
+                names = "--value-size",
+                paramLabel = "BYTES",
+                defaultValue = "100",
+                description = "The size of each value in bytes; default: ${DEFAULT-VALUE}.")
+        private int valueSize;
+
+        final Value value() {
+            check(
+                    valueSize >= 0 && valueSize <= ElementCommand.VALUE_BYTES_MAX,
+                    "--value-size is " + valueSize + ", but must be from 0 to " + ElementCommand.VALUE_BYTES_MAX
+                            + "; the cluster's setting valueBytesMax may allow less");
+            return Value.of(new byte[valueSize], "");
         }
+    }
 
-        private void cycle(Namespace namespace, String path) {
-            if (stopped) {
-                live.countDown();
-                return;
-            }
-            long start = System.nanoTime();
-            CompletableFuture<LeaseContext> lock = namespace.lease(path).acquireAsync();
-            lock.thenCompose(lease -> {
-                        if (measuring) {
-                            latency.recordValue(System.nanoTime() - start);
-                        }
-                        return lease.releaseAsync();
-                    })
-                    .whenComplete((done, failure) -> {
-                        if (failure == null) {
-                            cycle(namespace, path);
-                        } else {
-                            errors.increment();
-                            CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS)
-                                    .execute(() -> cycle(namespace, path));
-                        }
-                    });
+    @Command(
+            name = "locks",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Each worker locks and unlocks its own path. Latency is the time until the worker has the lock.")
+    static final class Locks extends WithWorkers {
+        @Override
+        Workload workload(List<Namespace> sessions) {
+            return Workloads.locks(sessions);
+        }
+    }
+
+    @Command(name = "puts", mixinStandardHelpOptions = true, description = "Each worker writes its own element.")
+    static final class Puts extends WithValues {
+        @Override
+        Workload workload(List<Namespace> sessions) {
+            return Workloads.puts(sessions, value());
+        }
+    }
+
+    @Command(name = "gets", mixinStandardHelpOptions = true, description = "Each worker reads its own element.")
+    static final class Gets extends WithValues {
+        @Option(
+                names = "--consistency",
+                defaultValue = "LINEARIZABLE",
+                description = "The consistency of reads: ${COMPLETION-CANDIDATES}; default: ${DEFAULT-VALUE}.")
+        private Consistency consistency = Consistency.LINEARIZABLE;
+
+        @Override
+        Workload workload(List<Namespace> sessions) {
+            return Workloads.gets(sessions, value(), consistency);
+        }
+    }
+
+    @Command(
+            name = "watches",
+            mixinStandardHelpOptions = true,
+            description = "Each worker writes its own element, and writes it again when all watchers have the"
+                    + " event. Latency is the time until the last watcher has the event.")
+    static final class Watch extends WithValues {
+        @Option(
+                names = "--watchers",
+                defaultValue = "10",
+                description = "The number of watchers; each watches all elements. Default: ${DEFAULT-VALUE}.")
+        private int watchers;
+
+        @Override
+        Workload workload(List<Namespace> sessions) {
+            check(
+                    watchers >= 1 && watchers <= WATCHERS_MAX,
+                    "--watchers is " + watchers + ", but must be from 1 to " + WATCHERS_MAX);
+            return new Watches(sessions, value(), watchers);
+        }
+    }
+
+    @Command(
+            name = "contended",
+            mixinStandardHelpOptions = true,
+            description = "All workers lock and unlock the same path. Latency includes the time in the queue. The"
+                    + " queue is fair if the slowest and the fastest worker get the lock equally often, with a"
+                    + " difference of at most one.")
+    static final class Contended extends WithWorkers {
+        @Override
+        Workload workload(List<Namespace> sessions) {
+            return Workloads.contended(sessions);
+        }
+    }
+
+    @Command(
+            name = "mixed",
+            mixinStandardHelpOptions = true,
+            description = "Of ten operations of a worker, seven are reads, two are writes, and one is a lock with"
+                    + " its release. Each worker has its own path.")
+    static final class Mixed extends WithValues {
+        @Override
+        Workload workload(List<Namespace> sessions) {
+            return Workloads.mixed(sessions, value());
+        }
+    }
+
+    @Command(
+            name = "suite",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Runs all benchmarks, one after the other, with values of 100 bytes. Takes about four minutes.")
+    static final class Suite extends Benchmark {
+        private static final Value VALUE = Value.of(new byte[100], "");
+        private static final int WATCHERS = 10;
+
+        @Override
+        List<Case> cases(List<Namespace> sessions) {
+            return List.of(
+                    new Case(Workloads.locks(sessions), List.of(1, 16, 64, 256)),
+                    new Case(Workloads.puts(sessions, VALUE), List.of(64)),
+                    new Case(Workloads.gets(sessions, VALUE, Consistency.LINEARIZABLE), List.of(64)),
+                    new Case(new Watches(sessions, VALUE, WATCHERS), List.of(16)),
+                    new Case(Workloads.contended(sessions), List.of(16)),
+                    new Case(Workloads.mixed(sessions, VALUE), List.of(64)));
         }
     }
 }

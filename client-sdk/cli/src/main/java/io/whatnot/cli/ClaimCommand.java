@@ -13,19 +13,19 @@ import picocli.CommandLine.Option;
         name = "claim",
         mixinStandardHelpOptions = true,
         description = {
-            "Runs a command while holding slots of the semaphore pool that serves PATH. The command finds the claim's"
-                    + " token in $WHATNOT_TOKEN.",
-            "Options of this command stand before COMMAND; everything after that belongs to the command to run.",
-            "The command is ended as with \"whatnot lock\" if the claim is lost.",
-            "Exit codes: that of the command; 127 if it can't be run; 75 if the slots were not granted in time; 76 if"
-                    + " the claim was lost."
+            "Runs a command while holding slots of the semaphore pool that serves PATH."
+                    + " $WHATNOT_TOKEN has the claim's fencing token.",
+            "Put the options of this command before COMMAND. Everything after it belongs to the command.",
+            "If the claim is lost, the command is stopped as with \"whatnot lock\".",
+            "Exit codes: that of the command; 127 if the command can't be started; 75 if the slots"
+                    + " were not granted in time; 76 if the claim was lost."
         })
 final class ClaimCommand extends HoldingCommand {
     @Option(
             names = "--slots",
             paramLabel = "N",
             defaultValue = "1",
-            description = "How many slots; default: ${DEFAULT-VALUE}.")
+            description = "The number of slots; default: ${DEFAULT-VALUE}.")
     private long slots;
 
     @Override

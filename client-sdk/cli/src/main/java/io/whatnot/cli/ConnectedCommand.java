@@ -16,8 +16,33 @@ abstract class ConnectedCommand implements Callable<Integer> {
         return ((Whatnot) spec.root().userObject()).connection;
     }
 
+    /** Where the command says something in words. */
     PrintWriter out() {
-        return spec.commandLine().getOut();
+        PrintWriter out = spec.commandLine().getOut();
+        if (connection().isJson()) {
+            return new PrintWriter(new JsonLines(out), true);
+        }
+        Shell shell = connection().shell;
+        boolean isForPrograms = isExact() && (shell == null || !shell.isInteractive());
+        return isForPrograms ? out : new PrintWriter(new HarmlessText(out), true);
+    }
+
+    /** Whether values are to be printed as they are, for another program to read. */
+    boolean isExact() {
+        return false;
+    }
+
+    /** Shows something as JSON, if that is wanted; else the command has to put it into words. */
+    boolean isShownAsJson(Object view) {
+        if (connection().isJson()) {
+            spec.commandLine().getOut().println(Json.of(view));
+        }
+        return connection().isJson();
+    }
+
+    /** Tells the terminal to do something. */
+    void control(String sequence) {
+        spec.commandLine().getOut().print(sequence);
     }
 
     PrintWriter err() {

@@ -1,8 +1,18 @@
 package io.whatnot.cli;
 
+import io.whatnot.client.Credentials;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.Tls;
+import io.whatnot.core.wire.ThisProcess;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
@@ -13,7 +23,7 @@ final class Connection {
             scope = ScopeType.INHERIT,
             paramLabel = "HOST:PORT,...",
             defaultValue = "${env:WHATNOT_ENDPOINTS:-127.0.0.1:7400}",
-            description = "Nodes of the cluster; default: $WHATNOT_ENDPOINTS, or 127.0.0.1:7400.")
+            description = "The endpoints of the cluster's nodes; default: $WHATNOT_ENDPOINTS, or 127.0.0.1:7400.")
     String endpoints = "";
 
     @Option(
@@ -24,15 +34,117 @@ final class Connection {
             description = "The namespace; default: $WHATNOT_NAMESPACE, or \"default\".")
     String namespace = "";
 
+    enum Output {
+        text,
+        json
+    }
+
+    @Option(
+            names = "--output",
+            scope = ScopeType.INHERIT,
+            paramLabel = "text|json",
+            defaultValue = "text",
+            description =
+                    "The format of the output: text, or json with one object or list on each line. Default: text.")
+    private Output output = Output.text;
+
+    @Option(
+            names = "--profile",
+            scope = ScopeType.INHERIT,
+            paramLabel = "NAME",
+            description = "Read options from ~/.config/whatnot/NAME.properties, such as connect=10.0.0.5:7400;"
+                    + " default: $WHATNOT_PROFILE.")
+    @SuppressWarnings("unused") // Profile reads it before the others are parsed
+    private @Nullable String profile;
+
     @Option(
             names = "--timeout",
             scope = ScopeType.INHERIT,
             paramLabel = "SECONDS",
-            defaultValue = "10",
-            description = "How long to wait for an answer of the cluster; default: 10.")
-    int timeoutSeconds;
+            description = "The time to wait for an answer of the cluster, in seconds; default: 10, and 3 for status.")
+    private @Nullable Integer timeout;
 
+    @Option(
+            names = "--tls-ca",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            defaultValue = "${env:WHATNOT_CLIENT_CA}",
+            description = "Use TLS, and accept nodes with a certificate of an authority in this PEM file; default:"
+                    + " $WHATNOT_CLIENT_CA.")
+    private @Nullable Path tlsAuthorities;
+
+    @Option(
+            names = "--tls-cert",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            defaultValue = "${env:WHATNOT_CLIENT_CERT}",
+            description = "Your client certificate, a PEM file; default: $WHATNOT_CLIENT_CERT.")
+    private @Nullable Path tlsCertificate;
+
+    @Option(
+            names = "--tls-key",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            defaultValue = "${env:WHATNOT_CLIENT_KEY}",
+            description = "The private key of this certificate, a PEM file; default: $WHATNOT_CLIENT_KEY.")
+    private @Nullable Path tlsKey;
+
+    @Option(
+            names = "--user",
+            scope = ScopeType.INHERIT,
+            paramLabel = "NAME",
+            defaultValue = "${env:WHATNOT_USER}",
+            description = "Log in as this user, in clusters with access control; default: $WHATNOT_USER. Set the"
+                    + " password with --password-file or $WHATNOT_PASSWORD.")
+    private @Nullable String user;
+
+    @Option(
+            names = "--password-file",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description = "A file with the password in its first line.")
+    private @Nullable Path passwordFile;
+
+    @Option(
+            names = "--token-file",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            defaultValue = "${env:WHATNOT_TOKEN_FILE}",
+            description = "A file with a JSON Web Token, instead of a user and a password; default:"
+                    + " $WHATNOT_TOKEN_FILE. The command reads it whenever it connects.")
+    private @Nullable Path tokenFile;
+
+    /** The shell that the command runs in; null if it has a process of its own. */
+    @Nullable
+    Shell shell;
+
+    /** How long to wait for an answer of the cluster, if nobody says otherwise. */
+    private static final int USUAL_SECONDS = 10;
+
+    boolean isJson() {
+        return output == Output.json;
+    }
+
+    int timeoutSeconds() {
+        return timeoutSeconds(USUAL_SECONDS);
+    }
+
+    /** The time-out that the user wants, or that one. */
+    int timeoutSeconds(int usual) {
+        int seconds = timeout == null ? usual : timeout;
+        if (seconds < 1) {
+            throw new IllegalArgumentException("--timeout is " + seconds + ", but must be at least 1");
+        }
+        return seconds;
+    }
+
+    /** In a shell all commands have the same client. */
     NamespaceManager open() {
+        return shell == null ? openAlone() : shell.manager();
+    }
+
+    /** A client that no other command uses. */
+    NamespaceManager openAlone() {
         return builder(0).connect(endpoints);
     }
 
@@ -48,16 +160,56 @@ final class Connection {
 
     /** The same, for requests that may take at least that long. */
     NamespaceManager openHere(int secondsMin) {
-        return builder(secondsMin).followLeader(false).connect(endpoints);
+        Supplier<NamespaceManager> connect =
+                () -> builder(secondsMin).followLeader(false).connect(endpoints);
+        return shell == null ? connect.get() : shell.keep("here, " + secondsMin, connect);
     }
 
     private NamespaceManager.Builder builder(int secondsMin) {
-        if (timeoutSeconds < 1) {
-            throw new IllegalArgumentException("--timeout is " + timeoutSeconds + ", but must be at least 1");
+        NamespaceManager.Builder builder = NamespaceManager.builder()
+                .name("whatnot-cli-" + ThisProcess.name())
+                .requestTimeout(Duration.ofSeconds(Math.max(timeoutSeconds(), secondsMin)));
+        if (tlsAuthorities == null) {
+            if (tlsCertificate != null || tlsKey != null) {
+                throw new IllegalArgumentException(
+                        "--tls-cert and --tls-key need --tls-ca: also give the file with the authorities");
+            }
+            if (user != null || tokenFile != null) {
+                throw new IllegalArgumentException(
+                        "--user and --token-file need --tls-ca: passwords and tokens are sent only over TLS");
+            }
+            return builder;
         }
-        return NamespaceManager.builder()
-                .name("whatnot-cli-" + ProcessHandle.current().pid())
-                .requestTimeout(Duration.ofSeconds(Math.max(timeoutSeconds, secondsMin)));
+        builder.tls(new Tls(tlsAuthorities, tlsCertificate, tlsKey));
+        Credentials credentials = credentials();
+        return credentials == null ? builder : builder.credentials(credentials);
+    }
+
+    private @Nullable Credentials credentials() {
+        if (user != null && tokenFile != null) {
+            throw new IllegalArgumentException("both a user and a token are set; use --user or --token-file");
+        }
+        Path tokens = tokenFile;
+        if (tokens != null) {
+            return Credentials.token(() -> firstLine(tokens));
+        }
+        if (user == null) {
+            return null;
+        }
+        String password = passwordFile == null ? System.getenv("WHATNOT_PASSWORD") : firstLine(passwordFile);
+        if (password == null) {
+            throw new IllegalArgumentException(
+                    "user " + user + " needs a password: use --password-file, or set WHATNOT_PASSWORD");
+        }
+        return Credentials.password(user, password);
+    }
+
+    static String firstLine(Path file) {
+        try (BufferedReader reader = Files.newBufferedReader(file)) {
+            return Objects.requireNonNullElse(reader.readLine(), "").strip();
+        } catch (IOException e) {
+            throw new IllegalArgumentException(file + " can't be read: " + e.getMessage(), e);
+        }
     }
 
     Namespace namespace(NamespaceManager manager) {

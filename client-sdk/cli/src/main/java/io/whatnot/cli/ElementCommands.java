@@ -1,27 +1,34 @@
 package io.whatnot.cli;
 
-import io.whatnot.client.Consistency;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.PruneView;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Commands about elements. */
 final class ElementCommands {
     private ElementCommands() {}
+
+    /** A time that was given in seconds, to the millisecond. */
+    static Duration seconds(double seconds) {
+        return Duration.ofMillis(Math.round(seconds * 1_000));
+    }
 
     /** What all of them have. */
     abstract static class OnElement extends ConnectedCommand {
@@ -39,30 +46,35 @@ final class ElementCommands {
     @Command(
             name = "get",
             mixinStandardHelpOptions = true,
-            description = "Prints an element's value. Exit code 1 if nothing is registered there.")
+            description = "Prints an element's value. Exit code 1 if the element does not exist.")
     static final class Get extends OnElement {
         @Parameters(paramLabel = "PATH")
         private String path = "";
 
         @Option(
                 names = {"-l", "--long"},
-                description = "Everything about it.")
+                description = "Print all details, not only the value.")
         private boolean everything;
 
-        @Option(
-                names = "--consistency",
-                defaultValue = "LINEARIZABLE",
-                description = "${COMPLETION-CANDIDATES}; default: ${DEFAULT-VALUE}.")
-        private Consistency consistency = Consistency.LINEARIZABLE;
+        @Mixin
+        private ReadOptions reading = new ReadOptions();
+
+        @Override
+        boolean isExact() {
+            return !everything;
+        }
 
         @Override
         int run(Namespace namespace, PrintWriter out) throws InterruptedException {
-            Optional<ElementView> found = namespace.get(path, consistency);
+            Optional<ElementView> found = namespace.get(path, reading.consistency);
             if (found.isEmpty()) {
-                err().println("nothing is registered at " + path);
+                err().println("there is no element at " + path);
                 return 1;
             }
             ElementView element = found.get();
+            if (isShownAsJson(element)) {
+                return 0;
+            }
             if (everything) {
                 out.println("path        " + element.path());
                 out.println("version     " + element.version());
@@ -83,7 +95,10 @@ final class ElementCommands {
     }
 
     /** Writes a value. */
-    @Command(name = "put", mixinStandardHelpOptions = true, description = "Gives an element a value.")
+    @Command(
+            name = "put",
+            mixinStandardHelpOptions = true,
+            description = "Writes an element's value, and registers the element if necessary.")
     static final class Put extends OnElement {
         @Parameters(index = "0", paramLabel = "PATH")
         private String path = "";
@@ -91,32 +106,36 @@ final class ElementCommands {
         @Parameters(index = "1", arity = "0..1", paramLabel = "TEXT", description = "The value; or use --file.")
         private Optional<String> text = Optional.empty();
 
-        @Option(names = "--file", description = "The value is the bytes of this file; - for standard input.")
+        @Option(names = "--file", description = "Read the value from this file; - for standard input.")
         private Optional<String> file = Optional.empty();
 
-        @Option(names = "--ttl", paramLabel = "MILLIS", description = "Deleted unless put again within that time.")
-        private Optional<Long> ttlMillis = Optional.empty();
+        @Option(
+                names = "--ttl",
+                paramLabel = "SECONDS",
+                description = "Delete the element after this time in seconds, unless it is put again; for example 0.5"
+                        + " or 300.")
+        private Optional<Double> ttlSeconds = Optional.empty();
 
         @ArgGroup
         private Condition condition = new Condition();
 
         /** At most one of them. */
         static final class Condition {
-            @Option(names = "--if-absent", description = "Only if nothing is registered there.")
+            @Option(names = "--if-absent", description = "Only if the element does not exist.")
             private boolean ifAbsent;
 
-            @Option(names = "--if-present", description = "Only if something is registered there.")
+            @Option(names = "--if-present", description = "Only if the element exists.")
             private boolean ifPresent;
 
-            @Option(names = "--if-version", description = "Only if it has that version.")
+            @Option(names = "--if-version", description = "Only if the element has this version.")
             private long ifVersion;
         }
 
         @Override
         int run(Namespace namespace, PrintWriter out) throws InterruptedException, IOException {
             io.whatnot.client.Put how = io.whatnot.client.Put.with();
-            if (ttlMillis.isPresent()) {
-                how = how.ttl(Duration.ofMillis(ttlMillis.get()));
+            if (ttlSeconds.isPresent()) {
+                how = how.ttl(seconds(ttlSeconds.get()));
             }
             if (condition.ifAbsent) {
                 how = how.ifAbsent();
@@ -126,16 +145,22 @@ final class ElementCommands {
                 how = how.ifVersion(condition.ifVersion);
             }
             Result.Written written = namespace.put(path, value(), how);
-            out.println("version " + written.version() + " at revision " + written.revision());
+            if (!isShownAsJson(written)) {
+                out.println("version " + written.version() + " at revision " + written.revision());
+            }
             return 0;
         }
 
         private Value value() throws IOException {
-            if (text.isPresent() == file.isPresent()) {
-                throw new IllegalArgumentException("give either a text or --file");
+            if (text.isPresent() && file.isPresent()) {
+                throw new IllegalArgumentException("give a value or --file, not both");
             }
             if (text.isPresent()) {
                 return Value.of(text.get());
+            }
+            if (file.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "the value is missing: write it after the path, or name a file that has it by --file");
             }
             byte[] bytes = file.get().equals("-") ? System.in.readAllBytes() : Files.readAllBytes(Path.of(file.get()));
             return Value.of(bytes, "");
@@ -146,22 +171,30 @@ final class ElementCommands {
     @Command(
             name = "register",
             mixinStandardHelpOptions = true,
-            description = "Registers an element; with --unique a child of it, whose path is printed.")
+            description =
+                    "Registers an element. With --unique, registers a child with a unique name, and prints its path.")
     static final class Register extends OnElement {
         @Parameters(paramLabel = "PATH")
         private String path = "";
 
         @Option(
                 names = "--unique",
-                description = "A child of PATH, under a name of its own that sorts behind earlier ones.")
+                description = "Register a child of PATH with a unique name. Later names sort after earlier ones.")
         private boolean unique;
 
         @Override
         int run(Namespace namespace, PrintWriter out) throws InterruptedException {
-            out.println(
-                    unique
-                            ? namespace.registerUnique(path).path().toString()
-                            : "registered at revision " + namespace.register(path));
+            if (unique) {
+                String registered = namespace.registerUnique(path).path().toString();
+                if (!isShownAsJson(Map.of("path", registered))) {
+                    out.println(registered);
+                }
+                return 0;
+            }
+            Revision revision = namespace.register(path);
+            if (!isShownAsJson(Map.of("revision", revision))) {
+                out.println("registered at revision " + revision);
+            }
             return 0;
         }
     }
@@ -174,15 +207,21 @@ final class ElementCommands {
 
         @Option(
                 names = {"-r", "--recursive"},
-                description = "With everything below it.")
+                description = "Also delete everything below it.")
         private boolean recursive;
 
         @Override
         int run(Namespace namespace, PrintWriter out) throws InterruptedException {
             if (recursive) {
-                out.println(namespace.deleteTree(path) + " deleted");
-            } else {
-                out.println("deleted at revision " + namespace.delete(path));
+                long deleted = namespace.deleteTree(path);
+                if (!isShownAsJson(Map.of("deleted", deleted))) {
+                    out.println(deleted + " deleted");
+                }
+                return 0;
+            }
+            Revision revision = namespace.delete(path);
+            if (!isShownAsJson(Map.of("revision", revision))) {
+                out.println("deleted at revision " + revision);
             }
             return 0;
         }
@@ -196,7 +235,11 @@ final class ElementCommands {
 
         @Override
         int run(Namespace namespace, PrintWriter out) throws InterruptedException {
-            for (ElementView child : namespace.children(path)) {
+            java.util.List<ElementView> children = namespace.children(path);
+            if (isShownAsJson(children)) {
+                return 0;
+            }
+            for (ElementView child : children) {
                 out.printf(
                         "%-40s v%-4d %6d bytes%n",
                         child.path().name(), child.version(), child.value().size());
@@ -213,9 +256,13 @@ final class ElementCommands {
 
         @Override
         int run(Namespace namespace, PrintWriter out) throws InterruptedException {
+            java.util.List<ElementView> elements = namespace.subtree(path);
+            if (isShownAsJson(elements)) {
+                return 0;
+            }
             int top = namespace.element(path).path().depth();
             out.println(path);
-            for (ElementView element : namespace.subtree(path)) {
+            for (ElementView element : elements) {
                 String value = element.value().size() == 0
                         ? ""
                         : "  " + shortened(element.value().text());

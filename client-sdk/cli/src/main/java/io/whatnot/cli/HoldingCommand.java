@@ -25,23 +25,23 @@ abstract class HoldingCommand extends ConnectedCommand {
             index = "1..*",
             arity = "1..*",
             paramLabel = "COMMAND",
-            description = "The command to run, with its own options. A -- before it is allowed.")
+            description = "The command to run, with its options. You can write -- before it.")
     private List<String> command = List.of();
 
     @Option(
             names = "--wait",
             paramLabel = "SECONDS",
-            description = "Give up if it is not granted within this time; default: a day.")
+            description = "The maximum time to wait, in seconds; default: a day.")
     private Optional<Long> waitSeconds = Optional.empty();
 
-    @Option(names = "--label", defaultValue = "", description = "Shown to others that wait.")
+    @Option(names = "--label", defaultValue = "", description = "A text that others see in the queue.")
     String label = "";
 
     @Option(
             names = "--grace",
             paramLabel = "SECONDS",
             defaultValue = "5",
-            description = "Time between SIGTERM and SIGKILL; default: ${DEFAULT-VALUE}.")
+            description = "The time between SIGTERM and SIGKILL, in seconds; default: ${DEFAULT-VALUE}.")
     private long graceSeconds;
 
     @Spec

@@ -13,19 +13,19 @@ import picocli.CommandLine.Option;
         name = "lock",
         mixinStandardHelpOptions = true,
         description = {
-            "Runs a command while holding a lock. The command finds the fencing token in $WHATNOT_TOKEN.",
-            "Options of this command stand before COMMAND; everything after that belongs to the command to run.",
-            "If the cluster does not answer, the command and all processes that it started get SIGTERM, and after"
-                    + " --grace SIGKILL, before another client can have the lock. If an operator revokes the lock they get"
-                    + " SIGKILL at once.",
-            "Exit codes: that of the command; 127 if it can't be run; 75 if the lock was not granted in time; 76 if the"
-                    + " lock was lost."
+            "Runs a command while holding a lock. $WHATNOT_TOKEN has the fencing token.",
+            "Put the options of this command before COMMAND. Everything after it belongs to the command.",
+            "If the cluster does not answer, the command and all processes that it started get"
+                    + " SIGTERM, and after --grace SIGKILL, before another client can get the lock. If an"
+                    + " operator revokes the lock, they get SIGKILL at once.",
+            "Exit codes: that of the command; 127 if the command can't be started; 75 if the lock was"
+                    + " not granted in time; 76 if the lock was lost."
         })
 final class LockCommand extends HoldingCommand {
     @Option(names = "--prefix", description = "Also lock everything below PATH.")
     private boolean prefix;
 
-    @Option(names = "--shared", description = "Share the lock with others that lock it with --shared.")
+    @Option(names = "--shared", description = "Share the lock with other clients that use --shared.")
     private boolean shared;
 
     @Override

@@ -1,12 +1,14 @@
 package io.whatnot.cli;
 
 import io.whatnot.client.Namespace;
+import io.whatnot.client.WaitForGraph;
 import io.whatnot.core.model.Blocker;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Scope;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -18,19 +20,25 @@ final class LockListings {
     @Command(
             name = "leases",
             mixinStandardHelpOptions = true,
-            description = "Lists the leases on a path and on everything below it, each by the id that \"admin revoke\""
-                    + " takes.")
+            description = "Lists the leases on a path and on everything below it. \"whatnot admin revoke\" accepts"
+                    + " their ids.")
     static final class Leases extends ElementCommands.OnElement {
-        @Parameters(paramLabel = "PATH", defaultValue = "/")
-        private String path = "";
+        @Parameters(arity = "0..1", paramLabel = "PATH", description = "Default: /.")
+        private String path = "/";
+
+        @Mixin
+        private ReadOptions reading = new ReadOptions();
 
         @Override
         int run(Namespace namespace, PrintWriter out) throws InterruptedException {
-            Result.Locks locks = namespace.locks(path, Scope.PREFIX);
-            locks.held().forEach(lease -> print("holds", lease, out));
+            Result.Locks locks = namespace.locks(path, Scope.PREFIX, reading.consistency);
+            if (isShownAsJson(locks)) {
+                return 0;
+            }
+            locks.held().forEach(lease -> print("holds", lease, locks.timeMillis(), out));
             printMore(locks, out);
             if (locks.held().isEmpty()) {
-                out.println("nothing is locked at or below " + path);
+                out.println("nothing is locked at or below " + path + " in namespace " + namespace.name());
             }
             return 0;
         }
@@ -40,35 +48,42 @@ final class LockListings {
     @Command(
             name = "queue",
             mixinStandardHelpOptions = true,
-            description = "Lists the leases on a path and the requests that wait for it, in order, each by the id that"
-                    + " \"admin revoke\" takes.")
+            description = "Lists the leases on a path and the requests that wait for it, in order. \"whatnot admin"
+                    + " revoke\" accepts their ids.")
     static final class Queue extends ElementCommands.OnElement {
-        @Parameters(paramLabel = "PATH", defaultValue = "/")
-        private String path = "";
+        @Parameters(arity = "0..1", paramLabel = "PATH", description = "Default: /.")
+        private String path = "/";
 
-        @Option(names = "--prefix", description = "Also for what is below it.")
+        @Mixin
+        private ReadOptions reading = new ReadOptions();
+
+        @Option(names = "--prefix", description = "Also everything below the path.")
         private boolean prefix;
 
-        @Option(names = "--dot", description = "Who waits for whom, as a graph for Graphviz: ... --dot | dot -Tsvg")
+        @Option(
+                names = "--dot",
+                description = "Print a graph of the waiting requests for Graphviz: ... --dot | dot -Tsvg")
         private boolean dot;
 
         @Override
         int run(Namespace namespace, PrintWriter out) throws InterruptedException {
+            Result.Locks locks = namespace.locks(path, prefix ? Scope.PREFIX : Scope.ELEMENT, reading.consistency);
             if (dot) {
-                out.print(namespace
-                        .waitForGraph(path, prefix ? Scope.PREFIX : Scope.ELEMENT)
-                        .toDot());
+                out.print(WaitForGraph.of(locks).toDot());
                 return 0;
             }
-            Result.Locks locks = namespace.locks(path, prefix ? Scope.PREFIX : Scope.ELEMENT);
-            locks.held().forEach(lease -> print("holds", lease, out));
+            if (isShownAsJson(locks)) {
+                return 0;
+            }
+            locks.held().forEach(lease -> print("holds", lease, locks.timeMillis(), out));
             for (Result.Waiting waiting : locks.waiting()) {
-                print("waits", waiting.request(), out);
+                print("waits", waiting.request(), locks.timeMillis(), out);
                 waiting.blockers().forEach(blocker -> printBehind(blocker, out));
             }
             printMore(locks, out);
             if (locks.held().isEmpty() && locks.waiting().isEmpty()) {
-                out.println("no lease or waiting request on " + path);
+                out.println("no lease or waiting request on " + path + " in namespace " + namespace.name()
+                        + (prefix ? "" : "; --prefix also shows those below it"));
             }
             return 0;
         }
@@ -76,7 +91,8 @@ final class LockListings {
 
     private static void printMore(Result.Locks locks, PrintWriter out) {
         if (locks.more()) {
-            out.println("There are more leases or requests than one answer shows: give a longer path.");
+            out.println("The list is incomplete: there are more leases or requests than an answer can have. Use a"
+                    + " longer path.");
         }
     }
 
@@ -85,14 +101,27 @@ final class LockListings {
                 + (blocker.waiting() ? ", which waits for " : ", which holds ") + blocker.target());
     }
 
-    static void print(String verb, Blocker blocker, PrintWriter out) {
+    /**
+     * Prints a lease or a waiting request.
+     *
+     * @param nowMillis the cluster time, or 0 if it is not known
+     */
+    static void print(String verb, Blocker blocker, long nowMillis, PrintWriter out) {
         out.printf(
-                "%-8s %s  %s  %s  for %s more%s%n",
+                "%-8s %s  %s  %s  %s%s%n",
                 verb,
                 blocker.id(),
                 blocker.target(),
                 blocker.holder(),
-                ReadableDuration.ofMillis(blocker.remainingMillis()),
+                times(blocker, nowMillis),
                 blocker.label().isEmpty() ? "" : "  \"" + blocker.label() + "\"");
+    }
+
+    /** How old it is, and how long it lasts unless its client says more. */
+    static String times(Blocker blocker, long nowMillis) {
+        String left = ReadableDuration.ofMillis(blocker.remainingMillis()) + " left";
+        return nowMillis == 0
+                ? left
+                : "for " + ReadableDuration.ofMillis(Math.max(0, nowMillis - blocker.sinceMillis())) + ", " + left;
     }
 }

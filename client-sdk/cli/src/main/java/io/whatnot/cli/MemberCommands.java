@@ -11,10 +11,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "member",
         mixinStandardHelpOptions = true,
-        description =
-                "For operators, on the machine of a node: shows, adds, replaces and removes the nodes of the cluster,"
-                        + " and hands leadership over. A member is named by its name, one that is to be added by"
-                        + " host:port, where other nodes reach it.",
+        description = "For operators, on a node's machine: shows, adds, replaces and removes the nodes of the"
+                + " cluster, and changes the leader. Members have names. For a new node, give its endpoint"
+                + " for other nodes, host:port.",
         subcommands = {
             MemberCommands.Show.class,
             MemberCommands.Add.class,
@@ -42,11 +41,14 @@ final class MemberCommands {
     }
 
     /** Shows them. */
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "Shows the members. Needs no leader.")
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "Shows the members. Works without a leader.")
     static final class Show extends OfMembers {
         @Override
         void run(Admin admin, PrintWriter out) throws InterruptedException {
             List<Admin.Member> members = admin.members();
+            if (isShownAsJson(members)) {
+                return;
+            }
             out.printf("%-10s %-22s %-22s %s%n", "node", "clients", "nodes", "");
             for (Admin.Member member : members) {
                 out.printf("%-10s %-22s %-22s %s%n", member.name(), member.endpoint(), member.raft(), member.role());
@@ -58,10 +60,10 @@ final class MemberCommands {
     @Command(
             name = "add",
             mixinStandardHelpOptions = true,
-            description =
-                    "Adds a node that was started with --join: as a learner, and when it has caught up, as a voter.")
+            description = "Adds a node that was started with --join. It is a learner until it has caught up, and"
+                    + " then becomes a voter.")
     static final class Add extends OfMembers {
-        @Parameters(paramLabel = "HOST:PORT", description = "Where other nodes reach it.")
+        @Parameters(paramLabel = "HOST:PORT", description = "The endpoint of the new node for other nodes.")
         private String raft = "";
 
         @Override
@@ -76,9 +78,9 @@ final class MemberCommands {
             name = "add-learner",
             mixinStandardHelpOptions = true,
             description =
-                    "Adds a node that was started with --join as a learner: it serves clients, and does not vote.")
+                    "Adds a node that was started with --join as a learner: it serves clients, but does not vote.")
     static final class AddLearner extends OfMembers {
-        @Parameters(paramLabel = "HOST:PORT", description = "Where other nodes reach it.")
+        @Parameters(paramLabel = "HOST:PORT", description = "The endpoint of the new node for other nodes.")
         private String raft = "";
 
         @Override
@@ -108,7 +110,7 @@ final class MemberCommands {
     @Command(
             name = "remove",
             mixinStandardHelpOptions = true,
-            description = "Removes a member, which stops. Its name and endpoint are not to be used again.")
+            description = "Removes a member, and stops it. Its name and endpoint can't be used again.")
     static final class Remove extends OfMembers {
         @Parameters(paramLabel = "NODE")
         private String member = "";
@@ -116,7 +118,7 @@ final class MemberCommands {
         @Override
         void run(Admin admin, PrintWriter out) throws InterruptedException {
             admin.removeMember(member);
-            out.println(member + " is removed");
+            out.println(member + " was removed");
         }
     }
 
@@ -124,8 +126,7 @@ final class MemberCommands {
     @Command(
             name = "replace",
             mixinStandardHelpOptions = true,
-            description =
-                    "Puts a learner, or a node that was started with --join, in the place of a voter, dead or alive.")
+            description = "Replaces a voter, dead or alive, by a learner or a node that was started with --join.")
     static final class Replace extends OfMembers {
         @Parameters(paramLabel = "NODE", index = "0")
         private String member = "";
@@ -136,12 +137,12 @@ final class MemberCommands {
         @Override
         void run(Admin admin, PrintWriter out) throws InterruptedException {
             admin.replaceMember(member, by);
-            out.println(by + " has the place of " + member);
+            out.println(by + " has replaced " + member);
         }
     }
 
     /** Hands leadership over. */
-    @Command(name = "transfer", mixinStandardHelpOptions = true, description = "Has that voter lead.")
+    @Command(name = "transfer", mixinStandardHelpOptions = true, description = "Makes a voter the leader.")
     static final class Transfer extends OfMembers {
         @Parameters(paramLabel = "NODE")
         private String to = "";

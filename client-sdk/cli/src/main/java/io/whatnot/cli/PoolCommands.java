@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "pool",
         mixinStandardHelpOptions = true,
-        description = "Makes, changes and shows semaphore pools.",
+        description = "Creates, changes and shows semaphore pools.",
         subcommands = {
             PoolCommands.Create.class,
             PoolCommands.Resize.class,
@@ -24,7 +24,10 @@ import picocli.CommandLine.Parameters;
         })
 final class PoolCommands {
     /** Makes one. */
-    @Command(name = "create", mixinStandardHelpOptions = true, description = "Makes a pool of so many slots.")
+    @Command(
+            name = "create",
+            mixinStandardHelpOptions = true,
+            description = "Creates a pool with this number of slots.")
     static final class Create extends ElementCommands.OnElement {
         @Parameters(index = "0", paramLabel = "PATH")
         private String path = "";
@@ -32,12 +35,12 @@ final class PoolCommands {
         @Parameters(index = "1", paramLabel = "SIZE")
         private long size;
 
-        @Option(names = "--prefix", description = "Serve everything below that has no nearer pool, too.")
+        @Option(names = "--prefix", description = "Also serve all paths below that have no nearer pool.")
         private boolean prefix;
 
         @Option(
                 names = "--purge",
-                description = "Replace the pool that is there: its claims end, and those who wait go on waiting.")
+                description = "Replace an existing pool: its claims end, and waiting claims wait for the new pool.")
         private boolean purge;
 
         @Override
@@ -58,7 +61,8 @@ final class PoolCommands {
     @Command(
             name = "resize",
             mixinStandardHelpOptions = true,
-            description = "Gives a pool another size. Claims stay; while they are more, nothing is granted.")
+            description = "Changes the size of a pool. Existing claims stay; while they use more slots than the new"
+                    + " size, no claim is granted.")
     static final class Resize extends ElementCommands.OnElement {
         @Parameters(index = "0", paramLabel = "PATH")
         private String path = "";
@@ -77,7 +81,7 @@ final class PoolCommands {
     @Command(
             name = "remove",
             mixinStandardHelpOptions = true,
-            description = "Takes a pool away. Its claims end, and those who wait fail.")
+            description = "Removes a pool. Its claims end, and waiting claims fail.")
     static final class Remove extends ElementCommands.OnElement {
         @Parameters(paramLabel = "PATH")
         private String path = "";
@@ -93,7 +97,8 @@ final class PoolCommands {
     @Command(
             name = "show",
             mixinStandardHelpOptions = true,
-            description = "Shows the pool that serves a path, its claims, and who waits. Exit code 1 if there is none.")
+            description = "Shows the pool that serves a path, its claims, and the waiting claims. Exit code 1 if"
+                    + " there is none.")
     static final class Show extends ElementCommands.OnElement {
         @Parameters(paramLabel = "PATH")
         private String path = "";
@@ -106,6 +111,9 @@ final class PoolCommands {
                 err().println("no pool serves " + path);
                 return 1;
             }
+            if (isShownAsJson(found)) {
+                return 0;
+            }
             Result.PoolView view = pool.get();
             out.printf(
                     "%s%s  %d of %d slots in use by %d claims, %d wait%n",
@@ -115,8 +123,8 @@ final class PoolCommands {
                     view.size(),
                     view.claims(),
                     view.waiting());
-            found.held().forEach(claim -> LockListings.print("holds", claim, out));
-            found.waiting().forEach(waiting -> LockListings.print("waits", waiting.request(), out));
+            found.held().forEach(claim -> LockListings.print("holds", claim, 0, out));
+            found.waiting().forEach(waiting -> LockListings.print("waits", waiting.request(), 0, out));
             return 0;
         }
     }

@@ -25,7 +25,8 @@ final class PruneCommands {
     @Command(
             name = "prune",
             mixinStandardHelpOptions = true,
-            description = "Says when idle elements at and below a path are removed. \"get -l\" shows what is in force.")
+            description = "Sets the policy for idle elements at and below a path. \"whatnot get -l PATH\" shows the"
+                    + " policy that applies.")
     static final class Set extends ElementCommands.OnElement {
         @Parameters(paramLabel = "PATH")
         private String path = "";
@@ -33,27 +34,27 @@ final class PruneCommands {
         @ArgGroup(multiplicity = "1")
         private Choice choice = new Choice();
 
-        @Option(names = "--retain-values", description = "With --idle-after: keep elements that hold a value.")
+        @Option(names = "--retain-values", description = "With --idle-after: keep elements that have a value.")
         private boolean retainValues;
 
         static final class Choice {
             @Option(
                     names = "--idle-after",
                     paramLabel = "TIME",
-                    description = "Remove what nobody has had to do with for so long: 90s, 15m, 12h, 30d.")
+                    description = "Delete elements that were idle for this time: 90s, 15m, 12h, 30d.")
             private Optional<String> idleAfter = Optional.empty();
 
-            @Option(names = "--never", description = "Remove nothing here, whatever holds further up.")
+            @Option(names = "--never", description = "Delete nothing here, whatever a policy above says.")
             private boolean never;
 
-            @Option(names = "--remove", description = "Take the path's policy away: the one further up holds again.")
+            @Option(names = "--remove", description = "Remove the path's policy. The next policy above applies again.")
             private boolean remove;
         }
 
         @Override
         int run(Namespace namespace, PrintWriter out) throws InterruptedException {
             if (retainValues && choice.idleAfter.isEmpty()) {
-                throw new IllegalArgumentException("--retain-values goes with --idle-after alone");
+                throw new IllegalArgumentException("--retain-values needs --idle-after");
             }
             if (choice.remove) {
                 namespace.removePrunePolicy(path);
@@ -69,11 +70,14 @@ final class PruneCommands {
     @Command(
             name = "policies",
             mixinStandardHelpOptions = true,
-            description = "Lists the policies by which idle elements of a namespace are removed.")
+            description = "Lists the policies for idle elements of a namespace.")
     static final class Policies extends ElementCommands.OnElement {
         @Override
         int run(Namespace namespace, PrintWriter out) throws InterruptedException {
             List<Result.PolicyView> policies = namespace.prunePolicies();
+            if (isShownAsJson(policies)) {
+                return 0;
+            }
             policies.forEach(policy -> out.println(policy.path() + "  "
                     + (policy.never()
                             ? "never"
@@ -90,7 +94,7 @@ final class PruneCommands {
     @Command(
             name = "touch",
             mixinStandardHelpOptions = true,
-            description = "Keeps an element from being pruned as if it had been changed now.")
+            description = "Restarts the idle time of an element, as if it had been changed now.")
     static final class Touch extends ElementCommands.OnElement {
         @Parameters(paramLabel = "PATH")
         private String path = "";
@@ -109,7 +113,7 @@ final class PruneCommands {
         Matcher time = TIME.matcher(text.toLowerCase(Locale.ROOT));
         if (!time.matches()) {
             throw new IllegalArgumentException(
-                    "\"" + text + "\" is no time: give a number and s, m, h or d, like 90s or 12h");
+                    "\"" + text + "\" is not a time: write a number with the unit s, m, h or d, like 90s or 12h");
         }
         long number = Long.parseLong(time.group(1));
         return switch (time.group(2)) {

@@ -1,6 +1,5 @@
 package io.whatnot.cli;
 
-import io.whatnot.client.Consistency;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.WaitForGraph;
 import io.whatnot.core.model.ReadableDuration;
@@ -9,6 +8,7 @@ import io.whatnot.core.model.Target;
 import java.io.PrintWriter;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -16,27 +16,25 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "session",
         mixinStandardHelpOptions = true,
-        description = "Shows all that a session holds and waits for, in all namespaces, and what is in its way.")
+        description = "Shows all leases and waiting requests of a session, in all namespaces, and what blocks them.")
 final class SessionCommand extends ConnectedCommand {
-    @Parameters(paramLabel = "SESSION", description = "Its number, as leases and queue show it.")
+    @Parameters(paramLabel = "SESSION", description = "The session's number, as leases and queue show it.")
     private long session;
 
-    @Option(
-            names = "--consistency",
-            description = "${COMPLETION-CANDIDATES}; NODE answers without a leader. Default: LINEARIZABLE.")
-    private Consistency consistency = Consistency.LINEARIZABLE;
+    @Mixin
+    private ReadOptions reading = new ReadOptions();
 
-    @Option(names = "--dot", description = "Whom it waits for, as a graph for Graphviz: ... --dot | dot -Tsvg")
+    @Option(names = "--dot", description = "Print a graph of the waiting requests for Graphviz: ... --dot | dot -Tsvg")
     private boolean dot;
 
     @Override
     public Integer call() throws InterruptedException {
         PrintWriter out = out();
         try (NamespaceManager manager = connection().open()) {
-            Result.SessionTrace trace = manager.admin().sessionTrace(session, consistency);
+            Result.SessionTrace trace = manager.admin().sessionTrace(session, reading.consistency);
             if (dot) {
                 out.print(WaitForGraph.of(trace).toDot());
-            } else {
+            } else if (!isShownAsJson(trace)) {
                 print(trace, out);
             }
             return 0;
@@ -52,7 +50,7 @@ final class SessionCommand extends ConnectedCommand {
             out.println((request.request().waiting() ? "waits    " : "holds    ")
                     + request.request().id() + "  " + request.namespace() + "  "
                     + request.targets().stream().map(Target::toString).collect(Collectors.joining(", "))
-                    + "  for " + ReadableDuration.ofMillis(request.request().remainingMillis()) + " more"
+                    + "  " + LockListings.times(request.request(), trace.timeMillis())
                     + (request.position() == 0 ? "" : ", in place " + request.position())
                     + (request.request().label().isEmpty()
                             ? ""

@@ -3,7 +3,9 @@ package io.whatnot.cli;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.NodeStatus;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -12,11 +14,14 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         mixinStandardHelpOptions = true,
-        description = "Shows the nodes, who leads, and how much there is. Exit code 0 if some node leads.")
+        description = "Shows the nodes, the leader, and the amount of data. Exit code 1 if no leader answers.")
 final class StatusCommand extends ConnectedCommand {
+    /** A node that is paused or cut off holds up the others' lines for so long. */
+    private static final int USUAL_SECONDS = 3;
+
     @Option(
             names = {"-v", "--verbose"},
-            description = "Also what each node has counted.")
+            description = "Also show the counters of each node.")
     private boolean verbose;
 
     @Override
@@ -24,18 +29,38 @@ final class StatusCommand extends ConnectedCommand {
         PrintWriter out = out();
         List<NodeStatus> nodes;
         try (NamespaceManager manager = connection().open()) {
-            nodes = manager.nodes();
+            nodes = manager.nodes(Duration.ofSeconds(connection().timeoutSeconds(USUAL_SECONDS)));
+        }
+        if (isShownAsJson(nodes)) {
+            return nodes.stream().anyMatch(node -> node.role().equals("leader")) ? 0 : 1;
         }
         out.printf(
                 "%-10s %-22s %-10s %6s %12s %14s  %s%n", "node", "endpoint", "role", "term", "applied", "revision", "");
         for (NodeStatus node : nodes) {
             print(node, out);
         }
-        boolean led = nodes.stream().anyMatch(node -> node.role().equals("leader"));
-        if (!led) {
-            out.println(advice(nodes));
+        if (nodes.stream().anyMatch(node -> node.role().equals("leader"))) {
+            return 0;
         }
-        return led ? 0 : 1;
+        Optional<NodeStatus> follower =
+                nodes.stream().filter(node -> followsSilent(node, nodes)).findFirst();
+        if (follower.isPresent()) {
+            out.println(follower.get().node() + " says that the leader is "
+                    + follower.get().leader().orElseThrow()
+                    + ", which did not answer. If it is down, the other nodes elect a new leader within seconds. If it is"
+                    + " slow, wait longer with --timeout SECONDS.");
+            return 1;
+        }
+        out.println(advice(nodes));
+        return 1;
+    }
+
+    /** Whether the node follows a leader that did not answer here. */
+    private static boolean followsSilent(NodeStatus node, List<NodeStatus> nodes) {
+        return node.leader().isPresent()
+                && nodes.stream()
+                        .anyMatch(other -> other.problem().isPresent()
+                                && other.endpoint().equals(node.leader().get()));
     }
 
     private void print(NodeStatus node, PrintWriter out) {
@@ -66,6 +91,9 @@ final class StatusCommand extends ConnectedCommand {
     }
 
     private static String advice(List<NodeStatus> nodes) {
+        if (nodes.stream().allMatch(node -> node.problem().isPresent())) {
+            return "None of these nodes answered. If the cluster has others, name them with --connect.";
+        }
         String silent = nodes.stream()
                 .filter(node -> node.problem().isPresent())
                 .map(NodeStatus::endpoint)
@@ -73,13 +101,13 @@ final class StatusCommand extends ConnectedCommand {
         long rejoining =
                 nodes.stream().filter(node -> node.role().equals("rejoining")).count();
         String noLeader = silent.isEmpty()
-                ? "No node leads."
+                ? "There is no leader."
                 : silent + " did not answer; none of the other nodes is the leader.";
         if (rejoining > 0) {
             return noLeader + " " + rejoining + " of " + nodes.size()
-                    + " nodes have lost their memory. If no majority still has"
-                    + " its memory, a leader can be elected only when all nodes are up: start those that are silent.";
+                    + " nodes have lost their data. Unless a majority still has its data, all nodes must run to"
+                    + " elect a leader: start the nodes that do not answer.";
         }
-        return noLeader + " A majority of the nodes has to be up and to reach each other.";
+        return noLeader + " A majority of the nodes must run and reach each other.";
     }
 }

@@ -25,10 +25,10 @@ import picocli.CommandLine.Option;
         name = "storm",
         mixinStandardHelpOptions = true,
         description = {
-            "Many requests for one path that is locked, from many sessions at once; meanwhile somebody else locks and"
-                    + " unlocks another path, over and over, and the leader's heap is looked at. The requests come from a"
-                    + " process of their own.",
-            "Ends with an error if the other was refused anything, or the lock in the storm's eye was lost."
+            "Sends many requests for a locked path, from many sessions at once. Meanwhile another"
+                    + " client locks and unlocks another path, and the command measures its latency and the"
+                    + " leader's heap. The requests come from a separate process.",
+            "Fails if a request of the other client was refused, or the lock on the first path was lost."
         })
 final class StormCommand extends ConnectedCommand {
     private static final String HOT = "/bench/storm/hot";
@@ -36,16 +36,23 @@ final class StormCommand extends ConnectedCommand {
     private static final long LOOK_MILLIS = 100;
     private static final long PATIENCE_SECONDS = 300;
 
-    @Option(names = "--requests", defaultValue = "100000", description = "Of all; default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--requests",
+            defaultValue = "100000",
+            description = "The number of requests; default: ${DEFAULT-VALUE}.")
     private int requests;
 
-    @Option(names = "--sessions", defaultValue = "20", description = "That send them; default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--sessions",
+            defaultValue = "20",
+            description = "The number of sessions that send them; default: ${DEFAULT-VALUE}.")
     private int sessions;
 
     @Option(
             names = "--seconds",
             defaultValue = "10",
-            description = "Before, while they wait, and after; default: ${DEFAULT-VALUE}.")
+            description = "The time to measure before the requests, while they wait, and after them, in seconds;"
+                    + " default: ${DEFAULT-VALUE}.")
     private double seconds;
 
     /** What was seen in a part of the run. */
@@ -87,13 +94,13 @@ final class StormCommand extends ConnectedCommand {
     public Integer call() throws Exception {
         if (requests < 1 || sessions < 1 || sessions > requests || !(seconds > 0)) {
             throw new IllegalArgumentException(
-                    "--sessions must be 1 to --requests, which is at least 1, and --seconds more than 0");
+                    "--sessions must be from 1 to the number of --requests, and --seconds more than 0");
         }
         PrintWriter out = out();
         ScheduledExecutorService look = Executors.newSingleThreadScheduledExecutor();
-        try (NamespaceManager holder = connection().open();
-                NamespaceManager bystander = connection().open();
-                NamespaceManager observer = connection().open()) {
+        try (NamespaceManager holder = connection().openAlone();
+                NamespaceManager bystander = connection().openAlone();
+                NamespaceManager observer = connection().openAlone()) {
             observer.namespaces(); // a cluster that can't be reached is not waited for as locks are
             LeaseContext eye = connection().namespace(holder).lease(HOT).acquire();
             look.scheduleWithFixedDelay(() -> look(observer), 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
@@ -108,7 +115,7 @@ final class StormCommand extends ConnectedCommand {
             pause(seconds);
             stopped = true;
             if (!bystanderEnded.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-                throw new IllegalStateException("the other's lock is still under way");
+                throw new IllegalStateException("the other client still waits for its lock");
             }
             out.println(phase.line());
             boolean held = eye.isHeld();
@@ -133,7 +140,7 @@ final class StormCommand extends ConnectedCommand {
                         StormSendersCommand.NAME,
                         "--connect=" + connection().endpoints,
                         "--namespace=" + connection().namespace,
-                        "--timeout=" + connection().timeoutSeconds,
+                        "--timeout=" + connection().timeoutSeconds(),
                         "--requests=" + requests,
                         "--sessions=" + sessions,
                         HOT)
@@ -145,14 +152,14 @@ final class StormCommand extends ConnectedCommand {
             String refused = said.readLine();
             if (connected == null || refused == null) {
                 throw new IllegalStateException(
-                        "those who send the requests ended with exit code " + senders.waitFor());
+                        "the process that sends the requests ended with exit code " + senders.waitFor());
             }
             next("waiting", out);
             pause(seconds);
             next("leaving", out);
             senders.getOutputStream().close();
             if (!senders.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-                throw new IllegalStateException("those who sent the requests don't end");
+                throw new IllegalStateException("the process that sends the requests does not end");
             }
             return refused;
         } finally {

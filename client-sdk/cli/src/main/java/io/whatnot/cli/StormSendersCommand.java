@@ -42,7 +42,7 @@ final class StormSendersCommand extends ConnectedCommand {
         List<NamespaceManager> managers = new ArrayList<>();
         try {
             for (int i = 0; i < sessions; i++) {
-                managers.add(connection().open());
+                managers.add(connection().openAlone());
             }
             say(out, "connected");
             for (int i = 0; i < requests; i++) {

@@ -19,8 +19,9 @@ import picocli.CommandLine.Parameters;
         name = "transact",
         mixinStandardHelpOptions = true,
         description = {
-            "Compares, and then does several things in one revision, all or nothing. Exit code 0 if the compares held and the"
-                    + " lines of \"then\" were done, 1 if those of \"else\" were, or it was refused.",
+            "Runs a transaction: if all compares are true, it executes the \"then\" lines, otherwise"
+                    + " the \"else\" lines, in one revision. Exit code 0 after \"then\", and 1 after \"else\""
+                    + " or if the transaction was refused.",
             "Each line is one of:",
             "  when version PATH N | modrevision PATH N | value PATH TEXT",
             "  when exists PATH | absent PATH | held SESSION.SEQUENCE",
@@ -28,14 +29,17 @@ import picocli.CommandLine.Parameters;
             "  else OPERATION",
             "An OPERATION is one of:",
             "  get PATH | register PATH | unique PATH [TEXT] | rm [-r] PATH",
-            "  put [--ttl MILLIS] [--if-absent | --if-present | --if-version N] PATH TEXT",
-            "What has blanks in it goes into double quotes; there, a backslash stands before a double quote or another"
-                    + " backslash. Empty lines, and those that begin with #, count for nothing."
+            "  put [--ttl SECONDS] [--if-absent | --if-present | --if-version N] PATH TEXT",
+            "Put texts with blanks into double quotes. In quotes, write \\\" for a double quote and"
+                    + " \\\\ for a backslash. Empty lines and lines that begin with # are ignored."
         })
 final class TransactCommand extends ElementCommands.OnElement {
     private static final int FILE_BYTES_MAX = 4 << 20;
 
-    @Parameters(paramLabel = "FILE", defaultValue = "-", description = "The lines; - or nothing for standard input.")
+    @Parameters(
+            paramLabel = "FILE",
+            defaultValue = "-",
+            description = "The file with the lines; - or nothing for standard input.")
     private String file = "-";
 
     @Override
@@ -50,6 +54,9 @@ final class TransactCommand extends ElementCommands.OnElement {
             }
         }
         Result.Transacted done = request.commit();
+        if (isShownAsJson(done)) {
+            return done.succeeded() ? 0 : 1;
+        }
         out.println((done.succeeded() ? "then" : "else") + " at revision " + done.revision());
         done.results().forEach(result -> out.println(words(result)));
         return done.succeeded() ? 0 : 1;
@@ -65,7 +72,7 @@ final class TransactCommand extends ElementCommands.OnElement {
             }
         }
         if (bytes.length > FILE_BYTES_MAX) {
-            throw new IllegalArgumentException("a transaction has at most 1 MiB, and this is more than 4");
+            throw new IllegalArgumentException("the transaction has more than 4 MiB; the maximum is 1 MiB");
         }
         return new String(bytes, StandardCharsets.UTF_8).lines().toList();
     }
@@ -81,7 +88,7 @@ final class TransactCommand extends ElementCommands.OnElement {
             return deleted.count() + " deleted";
         }
         if (result instanceof Result.Found found) {
-            return found.element().map(TransactCommand::words).orElse("nothing is registered there");
+            return found.element().map(TransactCommand::words).orElse("no element");
         }
         return "registered";
     }

@@ -53,16 +53,16 @@ final class TransactionLine {
                 Op operation = operation();
                 part = request -> request.otherwise(operation);
             }
-            default -> throw wrong("it begins with \"" + first + "\", and should with when, then or else");
+            default -> throw wrong("the line begins with \"" + first + "\"; write when, then or else");
         }
         if (next < words.size()) {
-            throw wrong("\"" + words.get(next) + "\" is too much; what has blanks goes into double quotes");
+            throw wrong("unexpected \"" + words.get(next) + "\"; put texts with blanks into double quotes");
         }
         return part;
     }
 
     private Transaction.Compare compare() {
-        String what = word("what is compared");
+        String what = word("the kind of compare");
         return switch (what) {
             case "version" -> Compare.version(word("a path"), number());
             case "modrevision" -> Compare.modRevision(word("a path"), new Revision(number()));
@@ -71,8 +71,8 @@ final class TransactionLine {
             case "absent" -> Compare.absent(word("a path"));
             case "held" -> Compare.held(lease(word("a lease")));
             default ->
-                throw wrong("\"" + what
-                        + "\" can't be compared: there are version, modrevision, value, exists, absent and" + " held");
+                throw wrong(
+                        "\"" + what + "\" can't be compared; use version, modrevision, value, exists, absent or held");
         };
     }
 
@@ -88,7 +88,7 @@ final class TransactionLine {
                 yield path.equals("-r") ? Op.deleteRecursive(word("a path")) : Op.delete(path);
             }
             case "put" -> put();
-            default -> throw wrong("\"" + what + "\" is no operation: there are get, put, register, unique and rm");
+            default -> throw wrong("\"" + what + "\" is not an operation; use get, put, register, unique or rm");
         };
     }
 
@@ -97,11 +97,11 @@ final class TransactionLine {
         String path = word("a path");
         while (path.startsWith("--")) {
             how = switch (path) {
-                case "--ttl" -> how.ttl(Duration.ofMillis(number()));
+                case "--ttl" -> how.ttl(seconds());
                 case "--if-absent" -> how.ifAbsent();
                 case "--if-present" -> how.ifPresent();
                 case "--if-version" -> how.ifVersion(number());
-                default -> throw wrong(path + " is no option of put");
+                default -> throw wrong(path + " is not an option of put");
             };
             path = word("a path");
         }
@@ -110,7 +110,7 @@ final class TransactionLine {
 
     private String word(String what) {
         if (next == words.size()) {
-            throw wrong("it ends where " + what + " should come");
+            throw wrong("the line ends too early: " + what + " is missing");
         }
         return words.get(next++);
     }
@@ -123,14 +123,23 @@ final class TransactionLine {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw wrong("\"" + text + "\" is no number", e);
+            throw wrong("\"" + text + "\" is not a number", e);
+        }
+    }
+
+    private Duration seconds() {
+        String text = word("a number of seconds");
+        try {
+            return ElementCommands.seconds(Double.parseDouble(text));
+        } catch (NumberFormatException e) {
+            throw wrong("\"" + text + "\" is not a number of seconds", e);
         }
     }
 
     private LeaseId lease(String text) {
         int dot = text.indexOf('.');
         if (dot < 0) {
-            throw wrong("\"" + text + "\" is no lease; that is SESSION.SEQUENCE, as \"whatnot leases\" shows it");
+            throw wrong("\"" + text + "\" is not a lease; write SESSION.SEQUENCE, as \"whatnot leases\" shows it");
         }
         return new LeaseId(number(text.substring(0, dot)), number(text.substring(dot + 1)));
     }
@@ -166,13 +175,13 @@ final class TransactionLine {
             if (c == '\\') {
                 at++;
                 if (at == text.length() || (text.charAt(at) != '"' && text.charAt(at) != '\\')) {
-                    throw wrong("a backslash in double quotes stands before a double quote or another backslash");
+                    throw wrong("in double quotes, write a backslash only before a double quote or another backslash");
                 }
                 c = text.charAt(at);
             }
             word.append(c);
         }
-        throw wrong("a double quote is not closed");
+        throw wrong("the closing double quote is missing");
     }
 
     private IllegalArgumentException wrong(String why) {

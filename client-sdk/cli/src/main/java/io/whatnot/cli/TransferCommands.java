@@ -19,10 +19,10 @@ final class TransferCommands {
     @Command(
             name = "export",
             mixinStandardHelpOptions = true,
-            description =
-                    "Writes a namespace's elements, as of one revision, as JSON lines. Ephemerals and locks stay.")
+            description = "Writes the elements of a namespace at one revision, as JSON lines. Leaves out ephemeral"
+                    + " elements and locks.")
     static final class Export extends ConnectedCommand {
-        @Option(names = "--file", description = "Where to; default: standard output.")
+        @Option(names = "--file", description = "The file to write; default: standard output.")
         private Optional<Path> file = Optional.empty();
 
         @Override
@@ -47,9 +47,9 @@ final class TransferCommands {
     @Command(
             name = "import",
             mixinStandardHelpOptions = true,
-            description = "Puts the elements that export wrote. What is there already is written over.")
+            description = "Writes the elements of an export, and overwrites existing ones.")
     static final class Import extends ConnectedCommand {
-        @Option(names = "--file", description = "Where from; default: standard input.")
+        @Option(names = "--file", description = "The file to read; default: standard input.")
         private Optional<Path> file = Optional.empty();
 
         @Override

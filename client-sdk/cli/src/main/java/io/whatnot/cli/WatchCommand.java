@@ -17,23 +17,23 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Shows what happens. */
-@Command(name = "watch", mixinStandardHelpOptions = true, description = "Prints what happens, until interrupted.")
+@Command(name = "watch", mixinStandardHelpOptions = true, description = "Prints events, until interrupted.")
 final class WatchCommand extends ConnectedCommand {
     @Parameters(paramLabel = "PATH", defaultValue = "/")
     private String path = "";
 
     @Option(
             names = {"-r", "--recursive"},
-            description = "Everything below it, too.")
+            description = "Also watch everything below it.")
     private boolean recursive;
 
-    @Option(names = "--state", description = "First what is there.")
+    @Option(names = "--state", description = "First print the current elements.")
     private boolean state;
 
-    @Option(names = "--after", paramLabel = "REVISION", description = "Everything after that revision.")
+    @Option(names = "--after", paramLabel = "REVISION", description = "Start with the events after this revision.")
     private Optional<Long> after = Optional.empty();
 
-    @Option(names = "--events", paramLabel = "COUNT", description = "End after so many events.")
+    @Option(names = "--events", paramLabel = "COUNT", description = "End after this number of events.")
     private Optional<Long> events = Optional.empty();
 
     @Override
@@ -48,7 +48,7 @@ final class WatchCommand extends ConnectedCommand {
                 request = request.after(new Revision(after.get()));
             }
             manager.namespaces(); // a cluster that can't be reached is said to be so
-            Printer printer = new Printer(out(), events.orElse(Long.MAX_VALUE), ended);
+            Printer printer = new Printer(this, events.orElse(Long.MAX_VALUE), ended);
             try (WatchSubscription watch = request.start(printer)) {
                 ended.await();
                 return printer.failed ? 1 : 0;
@@ -57,22 +57,28 @@ final class WatchCommand extends ConnectedCommand {
     }
 
     private static final class Printer implements WatchListener {
+        private final ConnectedCommand command;
         private final PrintWriter out;
         private final CountDownLatch ended;
         private long left;
         private volatile boolean failed;
 
-        Printer(PrintWriter out, long left, CountDownLatch ended) {
-            this.out = out;
+        Printer(ConnectedCommand command, long left, CountDownLatch ended) {
+            this.command = command;
+            this.out = command.out();
             this.left = left;
             this.ended = ended;
         }
 
         @Override
         public void initialState(Revision at, List<ElementView> elements) {
-            elements.forEach(element -> out.printf(
-                    "%12s  %-9s %s  %s%n",
-                    at, "is", element.path(), element.value().text()));
+            for (ElementView element : elements) {
+                if (!command.isShownAsJson(element)) {
+                    out.printf(
+                            "%12s  %-9s %s  %s%n",
+                            at, "is", element.path(), element.value().text());
+                }
+            }
             if (out.checkError()) {
                 ended.countDown();
             }
@@ -83,6 +89,9 @@ final class WatchCommand extends ConnectedCommand {
             for (WatchEvent event : events) {
                 if (left-- <= 0) {
                     return;
+                }
+                if (command.isShownAsJson(event)) {
+                    continue;
                 }
                 String what = event.target() != null
                         ? event.target() + " token " + event.token()
@@ -99,12 +108,12 @@ final class WatchCommand extends ConnectedCommand {
 
         @Override
         public void resynced(Revision last, Revision now) {
-            out.println("what happened between " + last + " and " + now + " is not known any more");
+            out.println("the events between " + last + " and " + now + " are no longer available");
         }
 
         @Override
         public void ended(WhatnotException why) {
-            out.println("the watch is over: " + why.getMessage());
+            out.println("the watch has ended: " + why.getMessage());
             failed = true;
             ended.countDown();
         }

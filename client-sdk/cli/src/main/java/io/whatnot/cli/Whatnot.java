@@ -9,12 +9,20 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IDefaultValueProvider;
+import picocli.CommandLine.IExecutionExceptionHandler;
+import picocli.CommandLine.IExecutionStrategy;
+import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * The command {@code whatnot}. Exit codes: 0 done, 1 refused or failed, 2 wrong usage; {@code lock} and {@code claim} return those of the
@@ -24,8 +32,10 @@ import picocli.CommandLine.ParseResult;
         name = "whatnot",
         mixinStandardHelpOptions = true,
         version = "whatnot 0.1.0-SNAPSHOT",
-        description = "Looks at and works with a Whatnot cluster.",
-        subcommands = {
+        description = "The command-line client of Whatnot clusters.")
+public final class Whatnot {
+    /** In the order of the help. */
+    private static final List<Class<?>> COMMANDS = List.of(
             StatusCommand.class,
             ElementCommands.Get.class,
             ElementCommands.Put.class,
@@ -33,34 +43,51 @@ import picocli.CommandLine.ParseResult;
             ElementCommands.Remove.class,
             ElementCommands.List.class,
             ElementCommands.Tree.class,
+            NamespacesCommand.class,
             TransactCommand.class,
             WatchCommand.class,
             LockCommand.class,
             ClaimCommand.class,
             LockListings.Leases.class,
             LockListings.Queue.class,
+            TopCommand.class,
             SessionCommand.class,
+            SessionsCommand.class,
             PoolCommands.class,
             PruneCommands.Set.class,
             PruneCommands.Policies.class,
             PruneCommands.Touch.class,
             TransferCommands.Export.class,
             TransferCommands.Import.class,
+            BackupCommands.Backup.class,
+            BackupCommands.Restore.class,
+            AccessCommands.OfUsers.class,
+            AccessCommands.OfRoles.class,
+            AccessCommands.Grant.class,
+            AccessCommands.WhoAmI.class,
+            AccessCommands.CanI.class,
             AdminCommands.class,
             MemberCommands.class,
-            BenchCommand.class
-        })
-public final class Whatnot {
+            BenchCommand.class,
+            CertsCommand.class,
+            CompletionCommand.class,
+            ShellCommand.class);
+
+    /** Kept here, for a logger that nobody refers to forgets its level. */
+    private static final Logger GRPC = Logger.getLogger("io.grpc");
+
     private static final int FAILED = 1;
-    private static final int WRONG_USAGE = 2;
+    static final int WRONG_USAGE = 2;
+    private static final int INTERRUPTED = 130; // as in shells
 
     @Mixin
     final Connection connection = new Connection();
 
-    private Whatnot() {}
+    Whatnot() {}
 
     /** Runs one command. */
     public static void main(String[] arguments) {
+        GRPC.setLevel(Level.OFF); // what is wrong with a connection, the command says in its own words
         if (System.getProperty("org.slf4j.simpleLogger.defaultLogLevel") == null) {
             System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "error");
         }
@@ -97,21 +124,110 @@ public final class Whatnot {
                 .map(argument -> utf8
                         ? "the argument \"" + argument + "\" is not valid UTF-8"
                         : "the argument \"" + argument
-                                + "\" has characters that are not ASCII, which can't be read in this" + " locale ("
+                                + "\" has characters that are not ASCII, which this locale does not support ("
                                 + encoding + "); set LC_ALL=C.UTF-8 or another UTF-8 locale");
+    }
+
+    /** For all commands: their help, and what completes them. */
+    static CommandLine withAllCommands() {
+        return withCommands(new Whatnot(), List.of());
+    }
+
+    /**
+     * For the commands whose names are among the arguments, or for all if there is none. Picocli takes longer to set up all commands than most of them
+     * take to run.
+     */
+    private static CommandLine withCommands(Whatnot whatnot, List<String> arguments) {
+        CommandLine commandLine = new CommandLine(whatnot);
+        List<Class<?>> named = COMMANDS.stream()
+                .filter(command ->
+                        arguments.contains(command.getAnnotation(Command.class).name()))
+                .toList();
+        for (Class<?> command : named.isEmpty() ? COMMANDS : named) {
+            commandLine.addSubcommand(command);
+        }
+        return commandLine;
     }
 
     /** Runs one command; returns its exit code. */
     static int run(PrintWriter out, PrintWriter err, List<String> arguments) {
-        CommandLine commandLine = new CommandLine(new Whatnot());
+        Profile profile;
+        try {
+            profile = Profile.of(arguments, System.getenv());
+        } catch (IllegalArgumentException e) {
+            err.println(e.getMessage());
+            return WRONG_USAGE;
+        }
+        return new Whatnot().run(profile, out, err, arguments);
+    }
+
+    /** The same with values for the options that the arguments don't have. */
+    int run(@Nullable IDefaultValueProvider defaults, PrintWriter out, PrintWriter err, List<String> arguments) {
+        CommandLine commandLine = withCommands(this, arguments);
+        commandLine.setDefaultValueProvider(defaults);
         commandLine.setOut(out);
         commandLine.setErr(err);
         commandLine.setExpandAtFiles(false); // a value, or an argument of a command to run, may begin with @
-        commandLine.setExecutionStrategy(parsed -> {
+        Handlers handlers = new Handlers(err);
+        commandLine.setExecutionStrategy(handlers);
+        commandLine.setParameterExceptionHandler(handlers);
+        commandLine.setExecutionExceptionHandler(handlers);
+        return commandLine.execute(arguments.toArray(String[]::new));
+    }
+
+    /** Of two namespaces, one before and one after the command's name, one would be ignored. */
+    private static void refuseRepeated(ParseResult parsed) {
+        Set<String> given = new HashSet<>();
+        for (CommandLine level : parsed.asCommandLineList()) {
+            for (OptionSpec option : level.getParseResult().matchedOptions()) {
+                if (!given.add(option.longestName())) {
+                    throw new ParameterException(level, option.longestName() + " is set twice");
+                }
+            }
+        }
+    }
+
+    /**
+     * What picocli calls to run a command, and when one fails. Not lambdas: because of them, Java would leave picocli's largest class out of the archive
+     * that lets commands start faster.
+     */
+    private final class Handlers implements IExecutionStrategy, IParameterExceptionHandler, IExecutionExceptionHandler {
+        private final PrintWriter err;
+
+        Handlers(PrintWriter err) {
+            this.err = err;
+        }
+
+        @Override
+        public int execute(ParseResult parsed) {
             refuseRepeated(parsed);
+            if (connection.shell != null) {
+                Shell.refuseItsOptions(parsed);
+            }
             return new CommandLine.RunLast().execute(parsed);
-        });
-        commandLine.setExecutionExceptionHandler((failure, command, parsed) -> {
+        }
+
+        /** Says what is wrong in a line or two: the whole help would push it off the screen. */
+        @Override
+        public int handleParseException(ParameterException wrong, String[] arguments) {
+            CommandLine command = wrong.getCommandLine();
+            // Picocli tells of an argument that is missing rather than of the mistyped option.
+            List<String> unknown = wrong instanceof UnmatchedArgumentException unmatched
+                    ? unmatched.getUnmatched()
+                    : command.getUnmatchedArguments();
+            err.println(
+                    unknown.isEmpty() ? wrong.getMessage() : UnknownWord.explain(command.getCommandSpec(), unknown));
+            if (connection.shell == null) {
+                err.println("See: " + command.getCommandSpec().qualifiedName() + " --help");
+            }
+            return WRONG_USAGE;
+        }
+
+        @Override
+        public int handleExecutionException(Exception failure, CommandLine command, ParseResult parsed) {
+            if (failure instanceof InterruptedException) {
+                return INTERRUPTED; // by Ctrl-C in a shell, whose user knows
+            }
             if (failure instanceof WhatnotException || failure instanceof IllegalArgumentException) {
                 err.println(failure.getMessage());
             } else if (failure instanceof NoSuchFileException missing) {
@@ -122,19 +238,6 @@ public final class Whatnot {
                 failure.printStackTrace(err);
             }
             return failure instanceof IllegalArgumentException ? WRONG_USAGE : FAILED;
-        });
-        return commandLine.execute(arguments.toArray(String[]::new));
-    }
-
-    /** Of two namespaces, one before and one after the command's name, one would be ignored. */
-    private static void refuseRepeated(ParseResult parsed) {
-        Set<String> given = new HashSet<>();
-        for (CommandLine level : parsed.asCommandLineList()) {
-            for (OptionSpec option : level.getParseResult().matchedOptions()) {
-                if (!given.add(option.longestName())) {
-                    throw new ParameterException(level, option.longestName() + " is given twice");
-                }
-            }
         }
     }
 }

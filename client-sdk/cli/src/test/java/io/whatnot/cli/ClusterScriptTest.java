@@ -48,13 +48,13 @@ final class ClusterScriptTest {
         assertThat(again.code).isEqualTo(DONE);
         assertThat(pids()).isEqualTo(pids);
         assertThat(cluster("up", "2").out)
-                .isEqualTo("There is a cluster of 3 nodes already; scripts/cluster down first.\n");
+                .isEqualTo("There is already a cluster with 3 nodes; stop it first with: scripts/cluster down\n");
         assertThat(whatnot("put", "/kept", "x").code).isEqualTo(DONE);
         for (String command : List.of("kill", "pause", "resume", "restart", "logs")) {
-            assertThat(cluster(command)).isEqualTo(new Ran(FAILED, "Which node? There are: n1 n2 n3\n"));
+            assertThat(cluster(command)).isEqualTo(new Ran(FAILED, "Which node? The nodes are: n1 n2 n3\n"));
             for (String id : List.of("n9", ".*", "n1 n1")) {
                 assertThat(cluster(command, id))
-                        .isEqualTo(new Ran(FAILED, "There is no node " + id + "; there are: n1 n2 n3\n"));
+                        .isEqualTo(new Ran(FAILED, "There is no node " + id + "; the nodes are: n1 n2 n3\n"));
             }
         }
         assertThat(pids()).isEqualTo(pids).allMatch(pid -> isAlive(pid));
@@ -62,8 +62,8 @@ final class ClusterScriptTest {
         // One is killed, started again, paused.
         assertThat(cluster("kill", "n2").code).isEqualTo(DONE);
         awaitExit(pids.get(1));
-        assertThat(cluster("kill", "n2")).isEqualTo(new Ran(FAILED, "Node n2 does not run.\n"));
-        assertThat(cluster("pause", "n2")).isEqualTo(new Ran(FAILED, "Node n2 does not run.\n"));
+        assertThat(cluster("kill", "n2")).isEqualTo(new Ran(FAILED, "Node n2 is not running.\n"));
+        assertThat(cluster("pause", "n2")).isEqualTo(new Ran(FAILED, "Node n2 is not running.\n"));
         Ran status = cluster("status");
         assertThat(status.code).isEqualTo(DONE);
         assertThat(status.out).contains("silent");
@@ -92,8 +92,8 @@ final class ClusterScriptTest {
             assertThat(forgotten.code).isEqualTo(FAILED);
             assertThat(forgotten.out)
                     .contains("rejoining")
-                    .contains("2 of 3 nodes have lost their memory")
-                    .contains("start those that are silent");
+                    .contains("2 of 3 nodes have lost their data")
+                    .contains("start the nodes that do not answer");
         });
         assertThat(cluster("restart", "n3").code).isEqualTo(DONE);
         await().atMost(Duration.ofSeconds(60))
@@ -161,12 +161,14 @@ final class ClusterScriptTest {
     @Test
     void wrongUsageIsSaidAndStartsNothing() throws Exception {
         assertThat(cluster("up", "many"))
-                .isEqualTo(new Ran(FAILED, "up takes a number of nodes and --fresh, not \"many\".\n"));
-        assertThat(cluster("up", "0")).isEqualTo(new Ran(FAILED, "1 to 9 nodes, please.\n"));
-        assertThat(cluster("up", "10")).isEqualTo(new Ran(FAILED, "1 to 9 nodes, please.\n"));
+                .isEqualTo(new Ran(FAILED, "up takes a number of nodes, --fresh and --secure, not \"many\".\n"));
+        assertThat(cluster("up", "0")).isEqualTo(new Ran(FAILED, "A cluster has 1 to 9 nodes.\n"));
+        assertThat(cluster("up", "10")).isEqualTo(new Ran(FAILED, "A cluster has 1 to 9 nodes.\n"));
         Ran unknown = cluster("explode");
         assertThat(unknown.code).isEqualTo(FAILED);
-        assertThat(unknown.out).contains("up [N] [--fresh]").endsWith("cluster has no command \"explode\".\n");
+        assertThat(unknown.out)
+                .contains("up [N] [--fresh]")
+                .endsWith("\"explode\" is not a command of scripts/cluster.\n");
         assertThat(cluster("--help").code).isEqualTo(DONE);
         assertThat(folder.resolve("local")).doesNotExist();
     }
@@ -211,9 +213,7 @@ final class ClusterScriptTest {
                         "WHATNOT_NODE_OPTS",
                         "-Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1",
                         "WHATNOT_CLI_OPTS",
-                        "-Xmx128m -XX:+UseSerialGC",
-                        "WHATNOT_CLI_TIER",
-                        "1"));
+                        "-Xmx128m -XX:+UseSerialGC"));
         builder.environment().putAll(environment);
         Process process = builder.start();
         if (!process.waitFor(90, TimeUnit.SECONDS)) {

@@ -14,6 +14,7 @@ import io.whatnot.client.SemaphoreClaim;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Value;
 import java.io.IOException;
@@ -25,6 +26,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -34,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** Each command against a cluster of three: what it prints, and its exit code. */
 @Tag("cluster")
@@ -87,7 +91,7 @@ final class CommandsTest {
         assertThat(conflict.code).isEqualTo(WRONG_USAGE);
         assertThat(conflict.err).contains("operations 1 (put /tx/b) and 2 (delete /tx/b)");
         Files.writeString(file, "then put /tx/b x\nthen ls /\n");
-        assertThat(run("transact", file.toString()).err).startsWith("line 2: \"ls\" is no operation");
+        assertThat(run("transact", file.toString()).err).startsWith("line 2: \"ls\" is not an operation");
         assertThat(run("get", "/tx/b").code).isEqualTo(FAILED);
     }
 
@@ -111,7 +115,7 @@ final class CommandsTest {
                 .satisfies(ran -> assertThat(ran.err).startsWith("HAS_CHILDREN: "));
         assertThat(run("rm", "/shop/a/b")).isEqualTo(new Ran(DONE, "deleted at revision R\n", ""));
         assertThat(run("rm", "-r", "/shop")).isEqualTo(new Ran(DONE, "2 deleted\n", ""));
-        assertThat(run("get", "/shop/a")).isEqualTo(new Ran(FAILED, "", "nothing is registered at /shop/a\n"));
+        assertThat(run("get", "/shop/a")).isEqualTo(new Ran(FAILED, "", "there is no element at /shop/a\n"));
     }
 
     @Test
@@ -141,8 +145,8 @@ final class CommandsTest {
 
     @Test
     void anElementWithATtlSaysSoAndGoes() {
-        assertThat(run("put", "--ttl", "300", "/brief", "x").code).isEqualTo(DONE);
-        assertThat(run("put", "--ttl", "60000", "/longer", "x").code).isEqualTo(DONE);
+        assertThat(run("put", "--ttl", "0.3", "/brief", "x").code).isEqualTo(DONE);
+        assertThat(run("put", "--ttl", "60", "/longer", "x").code).isEqualTo(DONE);
         assertThat(run("get", "-l", "/longer").out).contains("ttl         1 min\n");
         await().until(() -> run("get", "/brief").code == FAILED);
     }
@@ -154,7 +158,7 @@ final class CommandsTest {
         assertThat(run("get", "/only-there").code).isEqualTo(FAILED);
         assertThat(run("get", "-n", "nowhere", "/a"))
                 .as("first use would make the namespace")
-                .isEqualTo(new Ran(FAILED, "", "nothing is registered at /a\n"));
+                .isEqualTo(new Ran(FAILED, "", "there is no element at /a\n"));
     }
 
     @Test
@@ -180,7 +184,7 @@ final class CommandsTest {
         Path file = Files.writeString(folder.resolve("wrong"), "{\"path\":\"/a\"}\n{\"path\":7}\n");
         Ran ran = run("import", "-n", "wrong", "--file", file.toString());
         assertThat(ran.code).isEqualTo(WRONG_USAGE);
-        assertThat(ran.err).contains("line 2: path is no text");
+        assertThat(ran.err).contains("line 2: path is not text");
     }
 
     // ---- administration
@@ -210,7 +214,7 @@ final class CommandsTest {
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> run("status").out.lines().anyMatch(line -> line.matches(node + " .* leader .*")));
         }
-        assertThat(run("member", "remove", "n9").err).contains("INVALID_ARGUMENT", "\"n9\" is no member");
+        assertThat(run("member", "remove", "n9").err).contains("INVALID_ARGUMENT", "\"n9\" is not a member");
         assertThat(run("member", "promote", "n3").code).isZero(); // it is a voter
         assertThat(run("member", "add-learner", "n3").err).contains("n3 is a voter");
     }
@@ -259,7 +263,7 @@ final class CommandsTest {
         assertThat(run("prune", "/carts").code).isEqualTo(WRONG_USAGE);
         assertThat(run("prune", "/carts", "--never", "--remove").code).isEqualTo(WRONG_USAGE);
         assertThat(run("prune", "/carts", "--never", "--retain-values").code).isEqualTo(WRONG_USAGE);
-        assertThat(run("prune", "/carts", "--idle-after", "soon").err).contains("\"soon\" is no time");
+        assertThat(run("prune", "/carts", "--idle-after", "soon").err).contains("\"soon\" is not a time");
         assertThat(run("prune", "/carts", "--idle-after", "367d").code).isEqualTo(WRONG_USAGE);
     }
 
@@ -326,7 +330,7 @@ final class CommandsTest {
         whatnot.createNamespace("knots");
         assertThat(run("admin", "namespace", "knots").out).contains("deadlock break on");
         assertThat(run("admin", "namespace", "knots", "--deadlock-break", "off").out)
-                .startsWith("knots  1 elements, made at revision ")
+                .startsWith("knots  1 elements, created at revision ")
                 .endsWith(", deadlock break off\n");
         Namespace knots = whatnot.namespace("knots");
         LeaseContext b = knots.lease("/b").owner("y").acquire();
@@ -343,6 +347,11 @@ final class CommandsTest {
             assertThat(run("session", session).out)
                     .contains("4 leases and requests", "  knots  /a  for ", "  knots  /b  for ", "in place 1")
                     .contains(" of test (" + session + "), which holds /b");
+            assertThat(run("sessions").out)
+                    .startsWith("session ")
+                    .containsPattern("\n" + session + " +2 +2 +0 +[0-9.]+ m?s  test\n");
+            assertThat(run("sessions", "--output", "json").out)
+                    .contains("\"session\":" + session, "\"leases\":2,\"waiting\":2");
             assertThat(run("session", "--consistency", "NODE", "--dot", session).out)
                     .startsWith("digraph waits {")
                     .contains("held as /a", "held as /b");
@@ -405,14 +414,19 @@ final class CommandsTest {
         await().until(() -> out.toString().contains("is        /a"));
         whatnot.dropNamespace("doomed");
         assertThat(code.get(10, TimeUnit.SECONDS)).isEqualTo(FAILED);
-        assertThat(out.toString()).contains("the watch is over: NO_SUCH_NAMESPACE");
+        assertThat(out.toString()).contains("the watch has ended: NO_SUCH_NAMESPACE");
     }
 
     @Test
     void leasesAndQueueShowWhoHoldsAndWhoWaitsBehindWhom() throws Exception {
         whatnot.namespace("default").put("/listed", Value.of("x"));
-        assertThat(run("leases", "/listed")).isEqualTo(new Ran(DONE, "nothing is locked at or below /listed\n", ""));
-        assertThat(run("queue", "/listed")).isEqualTo(new Ran(DONE, "no lease or waiting request on /listed\n", ""));
+        assertThat(run("leases", "/listed"))
+                .isEqualTo(new Ran(DONE, "nothing is locked at or below /listed in namespace default\n", ""));
+        assertThat(run("queue", "/listed"))
+                .isEqualTo(new Ran(
+                        DONE,
+                        "no lease or waiting request on /listed in namespace default; --prefix also shows those below it\n",
+                        ""));
         try (LeaseContext lease = whatnot.namespace("default")
                 .lease("/listed")
                 .label("nightly run")
@@ -424,22 +438,13 @@ final class CommandsTest {
                     .acquireAsync();
             queued.get(10, TimeUnit.SECONDS);
             assertThat(run("leases", "/").out)
-                    .contains("holds    " + lease.id() + "  /listed  test", " s more", "\"nightly run\"");
+                    .contains("holds    " + lease.id() + "  /listed  test", "for ", " s left", "\"nightly run\"");
             assertThat(run("queue", "/listed").out)
                     .contains("holds    ", "waits    ", "behind " + lease.id() + " of test", "which holds /listed")
                     .hasLineCount(3);
             lease.releaseAsync().get(10, TimeUnit.SECONDS);
             waiting.get(10, TimeUnit.SECONDS).close();
         }
-    }
-
-    @Test
-    void benchPrintsALineForEachNumberOfWorkers() {
-        Ran ran = run("bench", "locks", "--workers", "1,4", "--warm-up", "0.1", "--seconds", "0.3");
-        assertThat(ran.code).as(ran.err).isEqualTo(DONE);
-        assertThat(ran.out).hasLineCount(3).startsWith("workers   cycles/s");
-        assertThat(ran.out.lines().skip(1).map(line -> line.strip().split(" +", -1)[0]))
-                .containsExactly("1", "4");
     }
 
     @Test
@@ -555,7 +560,115 @@ final class CommandsTest {
         }
     }
 
+    @Test
+    void topShowsFirstTheLockThatMostWaitFor() throws Exception {
+        try (LeaseContext quiet = whatnot.namespace("top").lease("/quiet").acquire();
+                LeaseContext busy =
+                        whatnot.namespace("top").lease("/busy").label("import").acquire()) {
+            CompletableFuture<LeaseContext> waiting =
+                    whatnot.namespace("top").lease("/busy").acquireAsync();
+            await().until(() -> !whatnot.namespace("top")
+                    .locks("/busy", Scope.ELEMENT)
+                    .waiting()
+                    .isEmpty());
+
+            assertThat(run("top", "-n", "top", "--once").out)
+                    .contains("2 held, 1 waiting")
+                    .containsSubsequence("1 ", "/busy", "test", "import", "0 ", "/quiet");
+
+            waiting.cancel(true);
+            assertThat(quiet.isHeld() && busy.isHeld()).isTrue();
+        }
+    }
+
+    @Test
+    void controlCharactersDoNotReachTheTerminalUnlessAValueIsAskedFor() {
+        run("put", "/escape/a", "\u001b[31mred");
+
+        assertThat(run("tree", "/escape").out).contains("\\x1B[31mred").doesNotContain("\u001b");
+        assertThat(run("get", "/escape/a").out).isEqualTo("\u001b[31mred\n");
+    }
+
+    // ---- for programs
+
+    @Test
+    void everythingIsShownAsJsonToo() throws Exception {
+        assertThat(run("put", "--output=json", "/json/a", "one \"quoted\"").out)
+                .matches("\\{\"revision\":[0-9]+,\"version\":1}\n");
+        assertThat(run("get", "--output", "json", "/json/a").out)
+                .startsWith("{\"path\":\"/json/a\",\"value\":{\"text\":\"one \\\"quoted\\\"\",")
+                .endsWith("}\n");
+        assertThat(run("ls", "--output=json", "/json").out).startsWith("[{\"path\":\"/json/a\"");
+        assertThat(run("status", "--output=json").out).contains("\"role\":\"leader\"", "\"heap_bytes\":");
+        assertThat(run("rm", "--output=json", "/json/a").out).matches("\\{\"revision\":[0-9]+}\n");
+        assertThat(run("register", "--unique", "--output=json", "/json").out).startsWith("{\"path\":\"/json/");
+        try (LeaseContext lease = whatnot.namespace("default").lease("/json/b").acquire()) {
+            assertThat(run("leases", "--output=json", "/json").out).contains("\"id\":\"" + lease.id() + "\"");
+        }
+        Revision before =
+                whatnot.namespace("default").put("/json/c", Value.of("1")).revision();
+        run("put", "/json/c", "2");
+        assertThat(run("watch", "--output=json", "--after=" + before.value(), "--events", "1", "/json/c").out)
+                .contains("\"path\":\"/json/c\"", "\"change\":\"EDITED\"");
+    }
+
+    @Test
+    void shellsCompleteCommandsAndOptions() {
+        assertThat(runBare("completion").out).contains("complete -F", "--namespace", "admin");
+    }
+
+    @Test
+    void aProfileHasOptionsThatTheCommandLineOverrides(@TempDir Path profiles) throws IOException {
+        Files.writeString(profiles.resolve("staging.properties"), "connect=10.0.0.5:7400\nnamespace=shop\n");
+        Files.writeString(profiles.resolve("wrong.properties"), "colour=red\n");
+        CommandLine command = Whatnot.withAllCommands();
+        Whatnot whatnot = command.getCommand();
+        command.setDefaultValueProvider(Profile.read("staging", profiles));
+
+        command.parseArgs("get", "-n", "other", "/a");
+
+        assertThat(whatnot.connection.endpoints).isEqualTo("10.0.0.5:7400");
+        assertThat(whatnot.connection.namespace).isEqualTo("other");
+        assertThatThrownBy(() -> Profile.read("wrong", profiles))
+                .hasMessageContaining("\"colour\", which is no option of a profile; there are connect, namespace");
+        assertThat(runBare("get", "--profile", "no-such-one", "/a").err)
+                .startsWith("profile no-such-one: ")
+                .contains("Create it with one option on each line");
+    }
+
+    @Test
+    void variablesOverrideAProfileUnlessTheCommandLineNamesIt(@TempDir Path home) throws IOException {
+        Path folder = Files.createDirectory(home.resolve("whatnot"));
+        Files.writeString(folder.resolve("prod.properties"), "connect=10.0.0.5:7400\nnamespace=shop\n");
+        Map<String, String> environment = Map.of(
+                "XDG_CONFIG_HOME", home.toString(), "WHATNOT_PROFILE", "prod", "WHATNOT_ENDPOINTS", "10.0.0.9:7400");
+
+        assertThat(profile(List.of("get", "/a"), environment).toString())
+                .doesNotContain("connect")
+                .contains("namespace=shop");
+        assertThat(profile(List.of("get", "/a", "--profile", "prod"), environment)
+                        .toString())
+                .contains("connect=10.0.0.5:7400");
+    }
+
+    private static Profile profile(List<String> arguments, Map<String, String> environment) {
+        return Objects.requireNonNull(Profile.of(arguments, environment));
+    }
+
+    @Test
+    void namespacesAreListed() throws Exception {
+        whatnot.namespace("listed").put("/a/b", Value.of("x"));
+        assertThat(run("namespaces").out).contains("elements  namespace\n", " 3  listed\n");
+    }
+
     // ---- wrong usage
+
+    @Test
+    void aPutNeedsAValueAndTakesOne() {
+        assertThat(run("put", "/a").err)
+                .isEqualTo("the value is missing: write it after the path, or name a file that has it by --file\n");
+        assertThat(run("put", "/a", "x", "--file", "y").err).isEqualTo("give a value or --file, not both\n");
+    }
 
     @Test
     void wrongUsageIsSaidInAFewLinesAndHasItsOwnExitCode() {
@@ -573,8 +686,6 @@ final class CommandsTest {
                 List.of("get", "-n", "No Name", "/a"),
                 List.of("get", "--timeout", "0", "/a"),
                 List.of("status", "--timeout", "-1"),
-                List.of("bench", "locks", "--workers", "0"),
-                List.of("bench", "locks", "--clients", "0"),
                 List.of("bench", "storm", "--requests", "0"),
                 List.of("bench", "storm", "--requests", "5", "--sessions", "6"),
                 List.of("bench", "storm", "--seconds", "0"))) {
@@ -605,6 +716,7 @@ final class CommandsTest {
                 "leases",
                 "queue",
                 "session",
+                "sessions",
                 "register",
                 "export",
                 "import",
@@ -652,7 +764,7 @@ final class CommandsTest {
 
         Ran status = runBare("status", "-c", nobody);
         assertThat(status.code).isEqualTo(FAILED);
-        assertThat(status.out).contains(nobody + " did not answer; none of the other nodes is the leader.", "silent");
+        assertThat(status.out).contains("None of these nodes answered.", "silent");
     }
 
     // ---- words of the stories above

@@ -45,6 +45,7 @@ final class DocumentedCommandsTest {
     private static final Map<String, String> NOT_RUN = Map.ofEntries(
             Map.entry("./mvnw", "it runs this test"),
             Map.entry("docker", "needs a container engine; the build checks the image where there is one"),
+            Map.entry("scripts/certs", "is whatnot certs, which AccessCommandsTest runs"),
             Map.entry("scripts/cluster", "ClusterScriptTest runs each of its commands"),
             Map.entry("scripts/demo", "builds the project, and starts a cluster of its own"),
             Map.entry("scripts/faults", "runs for minutes"),
@@ -53,11 +54,16 @@ final class DocumentedCommandsTest {
             Map.entry("scripts/mutants", "runs for minutes; CI runs it"),
             Map.entry("scripts/quickstart", "CI runs it"),
             Map.entry("scripts/simulate", "runs for minutes; CI runs it"),
-            Map.entry("scripts/soak", "runs for half an hour"));
+            Map.entry("scripts/site", "downloads a generator, and makes the site of docs/"),
+            Map.entry("scripts/soak", "runs for half an hour"),
+            Map.entry("source", "is for an interactive shell; CommandsTest has what it reads"));
 
     /** Commands of {@code whatnot} that are parsed and not carried out, and why. */
-    private static final Map<String, String> ONLY_PARSED =
-            Map.of("member", "changes the cluster; MembershipClusterTest and ClusterScriptTest do that");
+    private static final Map<String, String> ONLY_PARSED = Map.of(
+            "member", "changes the cluster; MembershipClusterTest and ClusterScriptTest do that",
+            "user", "needs access control; AccessCommandsTest has it",
+            "role", "needs access control; AccessCommandsTest has it",
+            "grant", "needs access control; AccessCommandsTest has it");
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
@@ -147,6 +153,7 @@ final class DocumentedCommandsTest {
         String arguments = shown.replaceAll(" [<>] file$", " --file " + folder.resolve("file"))
                 .replaceAll(" *&$", "")
                 .replaceAll("[\\[\\]]", "")
+                .replace("cluster.backup", folder.resolve("cluster.backup").toString())
                 .replace("--seconds S", "--seconds 0.1")
                 .replace("--warm-up S", "--warm-up 0.1")
                 .replace("--clients N", "--clients 2")
@@ -199,6 +206,8 @@ final class DocumentedCommandsTest {
         for (String name : List.of("docs", "conf", "scripts")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(name))) {
                 files.filter(Files::isRegularFile)
+                        .filter(file -> !file.toString().endsWith(".webp"))
+                        .filter(file -> !file.toString().contains("/target/"))
                         .filter(file -> !file.endsWith("track-record.md")) // it shows what did not work once
                         .forEach(texts::add);
             }

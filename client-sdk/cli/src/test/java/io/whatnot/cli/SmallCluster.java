@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Nodes in this JVM, on loopback. */
 final class SmallCluster implements AutoCloseable {
@@ -16,6 +17,11 @@ final class SmallCluster implements AutoCloseable {
     private final List<WhatnotNode> nodes = new ArrayList<>();
 
     SmallCluster(Path folder, int size) throws IOException {
+        this(folder, size, null, null);
+    }
+
+    SmallCluster(Path folder, int size, NodeConfig.@Nullable Tls tls, NodeConfig.@Nullable Access access)
+            throws IOException {
         List<String> endpoints = freeEndpoints(2 * size);
         for (int i = 0; i < size; i++) {
             members.add(new NodeConfig.Member("n" + (i + 1), endpoints.get(2 * i), endpoints.get(2 * i + 1)));
@@ -28,7 +34,10 @@ final class SmallCluster implements AutoCloseable {
                             folder.resolve(self.id()),
                             self.client(),
                             self.raft(),
+                            null,
                             members,
+                            tls,
+                            access,
                             10_000,
                             false,
                             500,
@@ -39,6 +48,7 @@ final class SmallCluster implements AutoCloseable {
                             false,
                             10_000,
                             0,
+                            null,
                             false,
                             false),
                     why -> {}));

@@ -38,7 +38,7 @@ final class TransactionLineTest {
                 "when version /a 0",
                 "when modrevision /a 0",
                 "  then put /a one",
-                "then put --ttl 60000 --if-absent /b \"two words\"",
+                "then put --ttl 1.5 --if-absent /b \"two words\"",
                 "then register /c",
                 "then unique /q",
                 "then unique /q \"a \\\"quoted\\\" \\\\ one\"",
@@ -47,7 +47,10 @@ final class TransactionLineTest {
         assertThat(done.succeeded()).isTrue();
         assertThat(done.results()).hasSize(6);
         assertThat(read("/a")).isEqualTo("one");
-        assertThat(read("/b")).isEqualTo("two words");
+        assertThat(whatnot.namespace("n").get("/b")).hasValueSatisfying(b -> {
+            assertThat(b.value().text()).isEqualTo("two words");
+            assertThat(b.ttlMillis()).isEqualTo(1_500);
+        });
         assertThat(read(done.result(4, Result.Registered.class).path().toString()))
                 .isEqualTo("a \"quoted\" \\ one");
         assertThat(transact("when value /a two", "then rm -r /q", "else rm /c", "else put --if-version 1 /a two")
@@ -63,18 +66,19 @@ final class TransactionLineTest {
 
     @Test
     void aLineThatCanNotBeReadIsToldWithWhatIsWrong() {
-        wrong("if version /a 1", "it begins with \"if\", and should with when, then or else");
-        wrong("when", "it ends where what is compared should come");
+        wrong("if version /a 1", "the line begins with \"if\"; write when, then or else");
+        wrong("when", "the line ends too early: the kind of compare is missing");
         wrong("when size /a 1", "\"size\" can't be compared");
-        wrong("when version /a", "it ends where a number should come");
-        wrong("when version /a x", "\"x\" is no number");
-        wrong("when held 7", "\"7\" is no lease");
-        wrong("then move /a /b", "\"move\" is no operation");
-        wrong("then put /a", "it ends where a text should come");
-        wrong("then put /a one two", "\"two\" is too much");
-        wrong("then put --for 1 /a one", "--for is no option of put");
-        wrong("then put /a \"one", "a double quote is not closed");
-        wrong("then put /a \"o\\ne\"", "a backslash in double quotes");
+        wrong("when version /a", "the line ends too early: a number is missing");
+        wrong("when version /a x", "\"x\" is not a number");
+        wrong("when held 7", "\"7\" is not a lease");
+        wrong("then move /a /b", "\"move\" is not an operation");
+        wrong("then put /a", "the line ends too early: a text is missing");
+        wrong("then put /a one two", "unexpected \"two\"");
+        wrong("then put --ttl soon /a one", "\"soon\" is not a number of seconds");
+        wrong("then put --for 1 /a one", "--for is not an option of put");
+        wrong("then put /a \"one", "the closing double quote is missing");
+        wrong("then put /a \"o\\ne\"", "in double quotes, write a backslash only before");
         wrong("then get a", "a");
     }
 

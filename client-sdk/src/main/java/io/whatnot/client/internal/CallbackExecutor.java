@@ -7,27 +7,28 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Runs all code of users: callbacks of futures, and listeners. This code may block. A few threads are enough while it does not.
- * When the oldest task has waited for 20 ms, blocked tasks occupy the threads, and more threads are started, up to a limit. At
- * the limit tasks wait until a thread is free.
+ * Runs all code of users: callbacks of futures, and listeners. This code may block. One thread is enough while it does not, and
+ * costs the fewest wake-ups. When tasks wait for 20 ms and the threads would need over 100 ms for them at their present pace, blocked
+ * tasks occupy the threads, and more threads are started, up to a limit. At the limit tasks wait until a thread is free.
  *
  * <p>Every task is accepted, whatever happens: when no thread can be started, the executor tries again until it succeeds.
  */
 final class CallbackExecutor implements Executor {
-    private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);
-
     /** How long a task may wait before more threads are started. */
     private static final long WAIT_MILLIS_MAX = 20;
+    /** Within how many times as long the threads must be able to finish the tasks that wait. */
+    private static final int INTERVALS_MAX = 5;
     /** How long a thread without work lives. */
     private static final long IDLE_MILLIS_MAX = 10_000;
 
     private record Task(Runnable action, long addedNanos) {}
 
+    private final Logger log;
     private final Scheduler scheduler;
     private final Executor newThread;
     private final int threadsUsual;
@@ -36,6 +37,11 @@ final class CallbackExecutor implements Executor {
     private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
     /** Tasks that wait or run. */
     private final AtomicInteger unfinished = new AtomicInteger();
+
+    /** Tasks that have ended since the start, and until the last check. */
+    private final AtomicLong ended = new AtomicLong();
+
+    private long endedAtCheck;
 
     private final AtomicInteger threads = new AtomicInteger();
     private final AtomicBoolean checking = new AtomicBoolean();
@@ -52,7 +58,8 @@ final class CallbackExecutor implements Executor {
      * @param threadsUsual how many threads are started without waiting
      * @param threadsMax the limit
      */
-    CallbackExecutor(Scheduler scheduler, Executor newThread, int threadsUsual, int threadsMax) {
+    CallbackExecutor(Logger log, Scheduler scheduler, Executor newThread, int threadsUsual, int threadsMax) {
+        this.log = log;
         this.scheduler = scheduler;
         this.newThread = newThread;
         this.threadsUsual = threadsUsual;
@@ -99,7 +106,7 @@ final class CallbackExecutor implements Executor {
         } catch (RuntimeException | Error e) {
             threads.decrementAndGet();
             if (!refused) {
-                LOG.warn("no thread could be started for callbacks; the client tries again until it succeeds", e);
+                log.warn("a thread for callbacks could not be started; the client keeps trying", e);
             }
             refused = true;
             return false;
@@ -125,7 +132,7 @@ final class CallbackExecutor implements Executor {
                 return tasks.poll(closed ? 0 : IDLE_MILLIS_MAX, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
                 // Meant for a callback that has ended since: this thread goes on.
-                LOG.debug("an interrupt came after the callback that it was for", e);
+                log.debug("an interrupt arrived after its callback had ended", e);
             }
         }
     }
@@ -134,9 +141,10 @@ final class CallbackExecutor implements Executor {
         try {
             task.action.run();
         } catch (Throwable e) { // whatever it is, the thread goes on
-            LOG.error("a callback failed", e);
+            log.error("a callback failed", e);
         }
         unfinished.decrementAndGet();
+        ended.incrementAndGet();
         Thread.interrupted(); // a callback may leave its thread interrupted
     }
 
@@ -148,20 +156,27 @@ final class CallbackExecutor implements Executor {
                 scheduler.schedule(WAIT_MILLIS_MAX, this::check);
             } catch (RuntimeException | Error e) {
                 checking.set(false); // the next task tries it again
-                LOG.warn("callbacks that wait for a thread can't be checked now", e);
+                log.warn("waiting callbacks can't be checked", e);
             }
         }
     }
 
-    /** Doubles the number of threads if the oldest task has waited for too long. */
+    /**
+     * Doubles the number of threads if blocked tasks keep others waiting. On a busy machine tasks wait although none is blocked;
+     * more threads would only make that worse.
+     */
     private void check() {
+        long now = ended.get();
+        long pace = now - endedAtCheck;
+        endedAtCheck = now;
         checking.set(false);
         Task oldest = tasks.peek();
         if (oldest == null) {
             return;
         }
         checkLater();
-        if (scheduler.nanoTime() - oldest.addedNanos >= TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS_MAX)) {
+        boolean waits = scheduler.nanoTime() - oldest.addedNanos >= TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS_MAX);
+        if (waits && tasks.size() > INTERVALS_MAX * pace) {
             int present = threads.get();
             warnOnce(present >= threadsMax);
             int more = Math.min(Math.max(1, present), Math.min(tasks.size(), threadsMax - present));
@@ -173,7 +188,9 @@ final class CallbackExecutor implements Executor {
 
     private void warnOnce(boolean atLimit) {
         if (atLimit && !warned) {
-            LOG.warn("{} callbacks and listeners of this client block; others wait until one returns", threadsMax);
+            log.warn(
+                    "{} callbacks and listeners of this client are blocked; further ones wait until one returns",
+                    threadsMax);
         }
         warned = atLimit;
     }

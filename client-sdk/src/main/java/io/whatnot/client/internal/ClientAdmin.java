@@ -5,6 +5,7 @@ import io.whatnot.client.Consistency;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.session.Requests;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.AdminCommand.MemberAction;
 import io.whatnot.core.model.Blocker;
@@ -13,18 +14,23 @@ import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Scope;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Administration, by way of a client. */
 final class ClientAdmin implements Admin {
     /** How often a large namespace is cleared whose clients go on using it meanwhile. */
     private static final int CLEARINGS_MAX = 20;
 
-    private final NamespaceManager manager;
+    private final NamespaceManager whatnot;
+    private final Function<String, Namespace> namespaces;
     private final Requests requests;
     private final MembersReader members;
 
@@ -33,8 +39,13 @@ final class ClientAdmin implements Admin {
         List<Member> get() throws InterruptedException;
     }
 
-    ClientAdmin(NamespaceManager manager, Requests requests, MembersReader members) {
-        this.manager = manager;
+    ClientAdmin(
+            NamespaceManager whatnot,
+            Function<String, Namespace> namespaces,
+            Requests requests,
+            MembersReader members) {
+        this.whatnot = whatnot;
+        this.namespaces = namespaces;
         this.requests = requests;
         this.members = members;
     }
@@ -60,7 +71,7 @@ final class ClientAdmin implements Admin {
                     throw e;
                 }
             }
-            clear(manager.namespace(name));
+            clear(namespaces.apply(name));
         }
     }
 
@@ -90,6 +101,20 @@ final class ClientAdmin implements Admin {
     }
 
     @Override
+    public List<Result.SessionView> sessions(Consistency consistency) throws InterruptedException {
+        List<Result.SessionView> found = new ArrayList<>();
+        Result.Sessions page;
+        do {
+            long after =
+                    found.isEmpty() ? 0 : found.get(found.size() - 1).session().session();
+            Query query = new Query.Sessions(after, Query.PAGE_MAX);
+            page = Errors.await(requests.read(query, consistency, Result.Sessions.class));
+            found.addAll(page.sessions());
+        } while (page.more());
+        return found;
+    }
+
+    @Override
     public Result.SessionTrace sessionTrace(long session, Consistency consistency) throws InterruptedException {
         List<Result.Traced> found = new ArrayList<>();
         while (true) {
@@ -100,7 +125,13 @@ final class ClientAdmin implements Admin {
             found.addAll(page.requests());
             if (!page.more()) {
                 return new Result.SessionTrace(
-                        page.revision(), page.session(), page.ttlMillis(), page.remainingMillis(), found, false);
+                        page.revision(),
+                        page.timeMillis(),
+                        page.session(),
+                        page.ttlMillis(),
+                        page.remainingMillis(),
+                        found,
+                        false);
             }
         }
     }
@@ -127,6 +158,16 @@ final class ClientAdmin implements Admin {
     @Override
     public void raiseLevel(int level) throws InterruptedException {
         send(new AdminCommand.RaiseLevel(level));
+    }
+
+    @Override
+    public Map<String, Long> backup(OutputStream out) throws IOException, InterruptedException {
+        return new Backup(whatnot, out).write();
+    }
+
+    @Override
+    public Restored restore(Path file) throws IOException, InterruptedException {
+        return new Restore(whatnot, requests).from(file);
     }
 
     // ---- members

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of its value
  */
-final class ClientFuture<T extends @Nullable Object> extends CompletableFuture<T> {
+public final class ClientFuture<T extends @Nullable Object> extends CompletableFuture<T> {
     private final Runnable abandoned;
     private final AtomicBoolean settled = new AtomicBoolean();
 
@@ -24,12 +24,13 @@ final class ClientFuture<T extends @Nullable Object> extends CompletableFuture<T
      *
      * @param abandoned run once if a user completes it first
      */
-    ClientFuture(Runnable abandoned) {
+    public ClientFuture(Runnable abandoned) {
         this.abandoned = abandoned;
     }
 
     /** A future that follows another; completing it stops nothing. */
-    static <T extends @Nullable Object> CompletableFuture<T> of(CompletableFuture<T> source, Executor callbacks) {
+    public static <T extends @Nullable Object> CompletableFuture<T> of(
+            CompletableFuture<T> source, Executor callbacks) {
         return of(source, callbacks, () -> {}, value -> {});
     }
 
@@ -39,7 +40,7 @@ final class ClientFuture<T extends @Nullable Object> extends CompletableFuture<T
      * @param abandoned run once if a user completes the new future first
      * @param unused given the value of the source if a user completed the new future first
      */
-    static <T extends @Nullable Object> CompletableFuture<T> of(
+    public static <T extends @Nullable Object> CompletableFuture<T> of(
             CompletableFuture<? extends T> source, Executor callbacks, Runnable abandoned, Consumer<T> unused) {
         ClientFuture<T> future = new ClientFuture<>(abandoned);
         source.whenCompleteAsync(
@@ -53,7 +54,7 @@ final class ClientFuture<T extends @Nullable Object> extends CompletableFuture<T
     }
 
     /** Completes it with a value, or with a failure if there is one. Returns false if a user was first. */
-    boolean settle(T value, @Nullable Throwable failure) {
+    public boolean settle(T value, @Nullable Throwable failure) {
         if (failure != null) {
             return fail(failure);
         }
@@ -61,7 +62,7 @@ final class ClientFuture<T extends @Nullable Object> extends CompletableFuture<T
     }
 
     /** Completes it with a failure. Returns false if a user was first. */
-    boolean fail(Throwable failure) {
+    public boolean fail(Throwable failure) {
         return settled.compareAndSet(false, true)
                 && super.completeExceptionally(
                         failure instanceof CompletionException && failure.getCause() != null
@@ -70,7 +71,7 @@ final class ClientFuture<T extends @Nullable Object> extends CompletableFuture<T
     }
 
     /** Whether it is complete, or about to be. */
-    boolean isSettled() {
+    public boolean isSettled() {
         return settled.get();
     }
 

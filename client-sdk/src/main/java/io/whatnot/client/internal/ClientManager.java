@@ -1,42 +1,61 @@
 package io.whatnot.client.internal;
 
+import io.whatnot.client.Access;
+import io.whatnot.client.Accuracy;
 import io.whatnot.client.Admin;
 import io.whatnot.client.Consistency;
+import io.whatnot.client.Health;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.NodeStatus;
+import io.whatnot.client.internal.connection.ClusterView;
+import io.whatnot.client.internal.connection.StatusReader;
+import io.whatnot.client.internal.session.Requests;
+import io.whatnot.client.internal.session.SessionKeeper;
+import io.whatnot.client.internal.watch.WatchStream;
 import io.whatnot.core.model.NamespaceCommand;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.Wire;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A client over some wire. */
 public final class ClientManager implements NamespaceManager {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientManager.class);
     private static final long CLOSE_MILLIS = 2_000;
+    /** How long nodes may take to say who the members are. */
+    private static final Duration MEMBERS_WAIT = Duration.ofSeconds(3);
     /** Why requests fail that were made after the client was closed, or were waiting then. */
-    static final String CLOSED = "this client is closed";
+    public static final String CLOSED = "this client is closed";
 
-    private final Guard guard = new Guard();
+    private final Logger log;
+    private final ClientLock lock = new ClientLock();
     private final SessionKeeper keeper;
     private final Requests requests;
     private final WatchStream watches;
+    private final Executor threads;
     private final Wire wire;
     private final ClusterView view;
+    private final Consumer<String> onNamespace;
+    private final Supplier<NamespaceManager> ownNamespaces;
     private final Runnable release;
     private final AtomicBoolean released = new AtomicBoolean();
+    /** By whom commands of operators go; null: by this one. */
+    private volatile @Nullable Supplier<NamespaceManager> operator;
 
     /**
      * A client; {@link ManagerBuilder} makes the usual ones. Time, threads, transport and chance all come from outside:
@@ -48,8 +67,11 @@ public final class ClientManager implements NamespaceManager {
      * @param wallClock what jumps when the machine was suspended; trusted in nothing else
      * @param callbacks where futures are completed; takes every task, also once the client is closed
      * @param listeners where listeners are called
+     * @param threads runs each task on a thread of its own: what may go on for as long as the client lives
      * @param begin at which of the endpoints it begins
      * @param random where secrets and the lengths of pauses come from
+     * @param onNamespace told each namespace that the application asks for, each time; must not block
+     * @param ownNamespaces makes what has the namespaces of {@link Accuracy#LOCAL}, or has made it
      * @param release lets go of all that when the client is closed
      */
     ClientManager(
@@ -59,21 +81,42 @@ public final class ClientManager implements NamespaceManager {
             InstantSource wallClock,
             Executor callbacks,
             Executor listeners,
+            Executor threads,
             int begin,
             RandomGenerator random,
+            Consumer<String> onNamespace,
+            Supplier<NamespaceManager> ownNamespaces,
             Runnable release) {
+        this.log = options.logger(ClientManager.class);
         this.wire = wire;
+        this.threads = threads;
         this.view = new ClusterView(options.endpoints(), begin);
-        this.keeper = new SessionKeeper(guard, wire, view, scheduler, wallClock, options, callbacks, random);
+        this.keeper = new SessionKeeper(lock, wire, view, scheduler, wallClock, options, callbacks, random);
         this.requests = new Requests(keeper);
-        this.watches = new WatchStream(guard, wire, view, scheduler, options, listeners, requests::newestSeen);
+        this.watches = new WatchStream(lock, wire, view, scheduler, options, listeners, requests::newestSeen);
+        this.onNamespace = onNamespace;
+        this.ownNamespaces = ownNamespaces;
         this.release = release;
     }
 
     @Override
     public Namespace namespace(String name) {
+        Namespace namespace = named(name);
+        onNamespace.accept(name);
+        return namespace;
+    }
+
+    private Namespace named(String name) {
         new NamespaceCommand.Create(name); // whose rules about names are the cluster's
-        return new ClientNamespace(requests, watches, name);
+        return new ClientNamespace(requests, watches, threads, name);
+    }
+
+    @Override
+    public Namespace namespace(String name, Accuracy accuracy) {
+        return switch (accuracy) {
+            case RAFT -> namespace(name);
+            case LOCAL -> ownNamespaces.get().namespace(name);
+        };
     }
 
     @Override
@@ -83,8 +126,13 @@ public final class ClientManager implements NamespaceManager {
     }
 
     @Override
-    public List<NodeStatus> nodes() throws InterruptedException {
-        return StatusReader.read(wire, guard.get(after -> view.endpoints()));
+    public List<NodeStatus> nodes(Duration wait) throws InterruptedException {
+        return new StatusReader(wire, keeper.scheduler(), wait).read(lock.get(deferred -> view.endpoints()));
+    }
+
+    @Override
+    public Health health() {
+        return new Health(Optional.ofNullable(lock.get(keeper::problem)));
     }
 
     @Override
@@ -94,27 +142,38 @@ public final class ClientManager implements NamespaceManager {
 
     @Override
     public void dropNamespace(String name) throws InterruptedException {
-        namespace(name).deleteTree("/");
+        named(name).deleteTree("/");
         Errors.await(requests.command(Owners.ofThread(), new NamespaceCommand.Drop(name), Result.Done.class));
     }
 
     @Override
+    public Access access() {
+        return new ClientAccess(requests);
+    }
+
+    @Override
     public Admin admin() {
-        return new ClientAdmin(this, requests, () -> StatusReader.members(wire, guard.get(after -> view.endpoints())));
+        Supplier<NamespaceManager> other = operator;
+        return new ClientAdmin(
+                this,
+                this::named,
+                other != null && other.get() instanceof ClientManager manager ? manager.requests : requests,
+                () -> new StatusReader(wire, keeper.scheduler(), MEMBERS_WAIT)
+                        .members(lock.get(deferred -> view.endpoints())));
     }
 
     @Override
     public void close() {
-        CompletableFuture<Void> closed = closeAsync();
+        CompletableFuture<Void> told = end();
         boolean interrupted = Thread.interrupted();
         try {
             if (!interrupted) {
-                closed.get(CLOSE_MILLIS + 500, TimeUnit.MILLISECONDS);
+                told.get(CLOSE_MILLIS + 500, TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException e) {
             interrupted = true;
         } catch (TimeoutException e) {
-            LOG.warn("could not tell the cluster that the session is over; it ends by itself when its ttl is over");
+            log.warn("the session could not be closed; the cluster ends it after its ttl");
         } catch (ExecutionException e) {
             throw new IllegalStateException("could not close the client", e.getCause());
         } finally {
@@ -125,6 +184,11 @@ public final class ClientManager implements NamespaceManager {
         }
     }
 
+    /** Has another client send what operators do: nodes take that only from those whom they trust. */
+    void administerBy(Supplier<NamespaceManager> client) {
+        operator = client;
+    }
+
     /** What carries its commands and reads. */
     Requests requests() {
         return requests;
@@ -132,17 +196,22 @@ public final class ClientManager implements NamespaceManager {
 
     /** Ends the session and all watches, then lets go of everything; done when that is, a little later at most. */
     CompletableFuture<Void> closeAsync() {
+        return end().thenRun(this::letGo);
+    }
+
+    /** Ends the session and all watches; done when the cluster knows, a little later at most. */
+    private CompletableFuture<Void> end() {
         CompletableFuture<Void> told = new CompletableFuture<>();
         long deadline = keeper.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_MILLIS);
-        guard.run(after -> {
-            watches.close(after);
-            keeper.close(() -> told.complete(null), deadline, after);
+        lock.run(deferred -> {
+            watches.close(deferred);
+            keeper.close(() -> told.complete(null), deadline, deferred);
         });
-        return told.thenRun(this::letGo);
+        return told;
     }
 
     private void letGo() {
-        guard.run(keeper.sender()::close);
+        lock.run(keeper.sender()::close);
         if (released.compareAndSet(false, true)) {
             release.run();
         }

@@ -1,17 +1,37 @@
 package io.whatnot.client.internal;
 
+import io.whatnot.client.ClusterLatch;
 import io.whatnot.client.ClusterSemaphore;
 import io.whatnot.client.Consistency;
+import io.whatnot.client.KeptElement;
+import io.whatnot.client.Leadership;
 import io.whatnot.client.LeaseLostException;
+import io.whatnot.client.LeaseRequest;
 import io.whatnot.client.LossReason;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.PathElement;
 import io.whatnot.client.Prune;
 import io.whatnot.client.Put;
+import io.whatnot.client.RateLimiter;
+import io.whatnot.client.SubtreeCache;
 import io.whatnot.client.TransactionRequest;
 import io.whatnot.client.WaitForGraph;
 import io.whatnot.client.WatchRequest;
 import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.lease.ClientLeaseRequest;
+import io.whatnot.client.internal.lease.ClientPool;
+import io.whatnot.client.internal.lease.LeaseLock;
+import io.whatnot.client.internal.lease.PoolSemaphore;
+import io.whatnot.client.internal.recipe.CountingLatch;
+import io.whatnot.client.internal.recipe.Election;
+import io.whatnot.client.internal.recipe.PutAgain;
+import io.whatnot.client.internal.recipe.RunOnce;
+import io.whatnot.client.internal.recipe.SharedRateLimiter;
+import io.whatnot.client.internal.recipe.WatchedCache;
+import io.whatnot.client.internal.session.Requests;
+import io.whatnot.client.internal.session.SessionKeeper;
+import io.whatnot.client.internal.watch.ClientWatchRequest;
+import io.whatnot.client.internal.watch.WatchStream;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ElementView;
@@ -22,16 +42,20 @@ import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Scope;
+import io.whatnot.core.model.SubPath;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Transaction;
 import io.whatnot.core.model.Value;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 
@@ -39,11 +63,14 @@ import java.util.concurrent.locks.ReadWriteLock;
 final class ClientNamespace implements Namespace {
     private final Requests requests;
     private final WatchStream watches;
+    private final Executor threads;
     private final String name;
 
-    ClientNamespace(Requests requests, WatchStream watches, String name) {
+    /** @param threads runs each task on a thread of its own */
+    ClientNamespace(Requests requests, WatchStream watches, Executor threads, String name) {
         this.requests = requests;
         this.watches = watches;
+        this.threads = threads;
         this.name = name;
     }
 
@@ -98,8 +125,13 @@ final class ClientNamespace implements Namespace {
 
     @Override
     public Result.Locks locks(String path, Scope scope) throws InterruptedException {
+        return locks(path, scope, Consistency.LINEARIZABLE);
+    }
+
+    @Override
+    public Result.Locks locks(String path, Scope scope, Consistency consistency) throws InterruptedException {
         Query query = new Query.Locks(name, AbsolutePath.parse(path), scope, Query.PAGE_MAX);
-        return Errors.await(requests.read(query, Consistency.LINEARIZABLE, Result.Locks.class));
+        return Errors.await(requests.read(query, consistency, Result.Locks.class));
     }
 
     @Override
@@ -108,8 +140,50 @@ final class ClientNamespace implements Namespace {
     }
 
     @Override
+    public List<Result.PoolView> pools() throws InterruptedException {
+        List<Result.PoolView> found = new ArrayList<>();
+        Result.Pools page;
+        do {
+            AbsolutePath after =
+                    found.isEmpty() ? null : found.get(found.size() - 1).path();
+            Query query = new Query.Pools(name, after, Query.PAGE_MAX);
+            page = Errors.await(requests.read(query, Consistency.LINEARIZABLE, Result.Pools.class));
+            found.addAll(page.pools());
+        } while (page.more());
+        return found;
+    }
+
+    @Override
     public ClusterSemaphore semaphore(String path) {
         return new PoolSemaphore(pool(path), name + " " + path, requests.permits);
+    }
+
+    @Override
+    public ClusterSemaphore semaphore(String path, long size) {
+        return new PoolSemaphore(pool(path), name + " " + path, requests.permits, size);
+    }
+
+    @Override
+    public RateLimiter rateLimiter(String path, int permits, Duration period) {
+        SessionKeeper keeper = requests.keeper();
+        return new SharedRateLimiter(
+                this, AbsolutePath.parse(path), permits, period, keeper.scheduler(), threads, keeper.callbacks());
+    }
+
+    @Override
+    public ClusterLatch latch(String path, long count) {
+        return new CountingLatch(this, AbsolutePath.parse(path), count);
+    }
+
+    @Override
+    public boolean runOnce(String path, Instant due, LeaseRequest.LeaseTask job) throws Exception {
+        return new RunOnce(this, AbsolutePath.parse(path)).run(due, job);
+    }
+
+    @Override
+    public Leadership leadership(String path) {
+        SessionKeeper keeper = requests.keeper();
+        return new Election(keeper.logger(Election.class), this, AbsolutePath.parse(path), keeper.scheduler(), threads);
     }
 
     @Override
@@ -222,6 +296,24 @@ final class ClientNamespace implements Namespace {
     }
 
     @Override
+    public List<ElementView> children(String path, String beginning, int limit, Consistency consistency)
+            throws InterruptedException {
+        AbsolutePath parent = AbsolutePath.parse(path);
+        List<ElementView> found = new ArrayList<>();
+        AbsolutePath after = parent;
+        if (!beginning.isEmpty()) {
+            after = parent.resolve(SubPath.of(beginning)); // a page leaves out where it begins
+            get(after.toString(), consistency).ifPresent(found::add);
+        }
+        Query query = new Query.List(name, parent, false, false, after, limit, 0);
+        Errors.await(requests.read(query, consistency, Result.Page.class)).elements().stream()
+                .takeWhile(child -> child.path().name().startsWith(beginning))
+                .limit(limit - found.size())
+                .forEach(found::add);
+        return found;
+    }
+
+    @Override
     public List<ElementView> subtree(String path) throws InterruptedException {
         return list(path, true);
     }
@@ -319,6 +411,11 @@ final class ClientNamespace implements Namespace {
     }
 
     private PruneCommand setting(String path, Prune policy) {
+        return setting(name, path, policy);
+    }
+
+    /** The command that sets a policy. */
+    static PruneCommand setting(String name, String path, Prune policy) {
         LeaseId lease = policy.leaseId();
         return new PruneCommand.SetPolicy(
                 name,
@@ -385,11 +482,44 @@ final class ClientNamespace implements Namespace {
         return new Import(this).readFrom(in);
     }
 
+    @Override
+    public KeptElement keep(String path, Value value) throws InterruptedException {
+        return awaitOrCancel(keepAsync(path, value));
+    }
+
+    @Override
+    public CompletableFuture<KeptElement> keepAsync(String path, Value value) {
+        SessionKeeper keeper = requests.keeper();
+        return PutAgain.start(keeper.logger(PutAgain.class), this, path, value, keeper.scheduler(), keeper.callbacks());
+    }
+
     // ---- watches
 
     @Override
     public WatchRequest watch(String path) {
         return new ClientWatchRequest(watches, name, AbsolutePath.parse(path));
+    }
+
+    @Override
+    public <V> SubtreeCache<V> cache(String path, SubtreeCache.Parser<V> parser) throws InterruptedException {
+        return awaitOrCancel(cacheAsync(path, parser));
+    }
+
+    @Override
+    public <V> CompletableFuture<SubtreeCache<V>> cacheAsync(String path, SubtreeCache.Parser<V> parser) {
+        SessionKeeper keeper = requests.keeper();
+        return WatchedCache.start(
+                keeper.logger(WatchedCache.class), this, AbsolutePath.parse(path), parser, keeper.callbacks());
+    }
+
+    /** What an interrupted thread waited for is not left behind. */
+    private static <T> T awaitOrCancel(CompletableFuture<T> future) throws InterruptedException {
+        try {
+            return Errors.await(future);
+        } catch (InterruptedException e) {
+            future.cancel(false);
+            throw e;
+        }
     }
 
     // ---- whose, and under what
@@ -411,8 +541,8 @@ final class ClientNamespace implements Namespace {
             return requests.command(owner, command, type);
         }
         if (how.lease() != null && !how.lease().isHeld()) {
-            return CompletableFuture.failedFuture(new LeaseLostException(
-                    LossReason.UNPROVEN, "the lease that the change names is not held any more"));
+            return CompletableFuture.failedFuture(
+                    new LeaseLostException(LossReason.UNPROVEN, "the lease that the change names is no longer held"));
         }
         return requests.commandUnder(how.leaseId(), owner, command, type);
     }

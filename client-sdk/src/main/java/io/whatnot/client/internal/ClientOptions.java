@@ -4,8 +4,12 @@ import io.whatnot.client.LossReason;
 import io.whatnot.client.Recovered;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.model.SessionCommand;
+import io.whatnot.core.model.Tracing;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * How a client is to be.
@@ -19,6 +23,8 @@ import java.util.function.Consumer;
  * @param followLeader whether it goes to the leader, or stays at its endpoints
  * @param onRecovered told when the cluster has lost its memory
  * @param onSessionLost told when the session has ended before the client was closed
+ * @param loggers the logger of each of its classes
+ * @param tracing follows its requests
  */
 public record ClientOptions(
         List<String> endpoints,
@@ -29,13 +35,15 @@ public record ClientOptions(
         double drift,
         boolean followLeader,
         Consumer<Recovered> onRecovered,
-        Consumer<LossReason> onSessionLost) {
+        Consumer<LossReason> onSessionLost,
+        Function<Class<?>, Logger> loggers,
+        Tracing tracing) {
     private static final long REQUEST_MILLIS_MAX = 24L * 3600 * 1000;
 
     public ClientOptions {
         endpoints = List.copyOf(endpoints);
         if (endpoints.isEmpty()) {
-            throw new IllegalArgumentException("there is no endpoint; name at least one");
+            throw new IllegalArgumentException("there is no endpoint; set at least one");
         }
         new SessionCommand.Open(new Secret(0, 0), sessionTtlMillis, name); // whose rules they have to meet
         if (requestMillis < 1 || requestMillis > REQUEST_MILLIS_MAX) {
@@ -44,7 +52,12 @@ public record ClientOptions(
         }
     }
 
-    /** A client that does not care whether its session is lost. */
+    /** The logger of one of the client's classes. */
+    public Logger logger(Class<?> of) {
+        return loggers.apply(of);
+    }
+
+    /** A client that does not care whether its session is lost, logs by SLF4J and traces nothing. */
     public ClientOptions(
             List<String> endpoints,
             String name,
@@ -54,7 +67,18 @@ public record ClientOptions(
             double drift,
             boolean followLeader,
             Consumer<Recovered> onRecovered) {
-        this(endpoints, name, cluster, sessionTtlMillis, requestMillis, drift, followLeader, onRecovered, reason -> {});
+        this(
+                endpoints,
+                name,
+                cluster,
+                sessionTtlMillis,
+                requestMillis,
+                drift,
+                followLeader,
+                onRecovered,
+                reason -> {},
+                LoggerFactory::getLogger,
+                Tracing.NONE);
     }
 
     /** A client that follows the leader. */

@@ -8,6 +8,7 @@ import io.whatnot.client.Outcome;
 import io.whatnot.client.Put;
 import io.whatnot.client.TransactionRequest;
 import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.session.Requests;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseId;
@@ -82,7 +83,7 @@ final class ClientTransactionRequest implements TransactionRequest {
             if (lease != null && !lease.isHeld()) {
                 return CompletableFuture.failedFuture(new LeaseLostException(
                         LossReason.UNPROVEN,
-                        "lease " + lease.id() + ", which an operation of the transaction names, is not held any more"));
+                        "lease " + lease.id() + ", which an operation of the transaction names, is no longer held"));
             }
         }
         List<LeaseId> leases = operations.stream()
@@ -97,7 +98,7 @@ final class ClientTransactionRequest implements TransactionRequest {
                     ErrorCode.STALE_TOKEN,
                     Outcome.NOT_APPLIED,
                     "the transaction names leases of several sessions, " + leases
-                            + ", of which at most one is not over"));
+                            + ", but at most one of these sessions still exists"));
         }
         return requests.commandUnder(leases.get(0), label, transaction, Result.Transacted.class);
     }

@@ -6,23 +6,66 @@ import io.whatnot.client.LockTimeoutException;
 import io.whatnot.client.LossReason;
 import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
+import io.whatnot.core.model.Blocker;
 import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result.Detail;
 import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.wire.StreamFailure;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /** Refusals as exceptions. */
-final class Errors {
+public final class Errors {
     private Errors() {}
 
-    static WhatnotException of(Refused refused) {
+    public static WhatnotException of(Refused refused) {
         return of(refused, Outcome.NOT_APPLIED);
     }
 
-    static WhatnotException of(Refused refused, Outcome outcome) {
+    /** The same for a client in that session: a lock of its own that keeps it from writing is explained. */
+    public static WhatnotException of(Refused refused, long session) {
+        boolean isOwn = refused.code() == ErrorCode.LOCKED
+                && refused.detail() instanceof Detail.Blocked blocked
+                && blocked.blockers().stream().anyMatch(by -> by.id().session() == session);
+        return isOwn
+                ? of(new Refused(
+                        refused.code(),
+                        refused.message()
+                                + ". This client holds the lock, but for another thread or owner: name the lease, as in"
+                                + " Put.with().lease(lease)",
+                        refused.detail()))
+                : of(refused);
+    }
+
+    /** Why no node will serve this client; null if another, or the same one later, may. */
+    public static @Nullable WhatnotException ofEnd(String endpoint, StreamFailure why, Outcome outcome) {
+        return switch (why.kind()) {
+            case REFUSED ->
+                new WhatnotException(
+                        ErrorCode.UNAVAILABLE, outcome, endpoint + " refuses this client: " + why.message());
+            case UNAUTHENTICATED ->
+                new WhatnotException(
+                        ErrorCode.UNAUTHENTICATED,
+                        outcome,
+                        endpoint + " refuses this client's credentials: " + why.message());
+            default -> null;
+        };
+    }
+
+    /** Who was in the way, as the end of a message; empty if that is not known. */
+    public static String inTheWay(Detail detail) {
+        if (!(detail instanceof Detail.Blocked blocked) || blocked.blockers().isEmpty()) {
+            return "";
+        }
+        Blocker first = blocked.blockers().get(0);
+        return ": " + first.holder() + (first.waiting() ? " waits for " : " holds ") + first.target()
+                + (first.label().isEmpty() ? "" : ", for \"" + first.label() + "\"");
+    }
+
+    public static WhatnotException of(Refused refused, Outcome outcome) {
         if (refused.code() == ErrorCode.LOCK_TIMEOUT && refused.detail() instanceof Detail.Blocked blocked) {
             return new LockTimeoutException(refused.message(), blocked);
         }
@@ -35,7 +78,7 @@ final class Errors {
         return new WhatnotException(refused.code(), outcome, refused.message(), refused.detail());
     }
 
-    static LossReason reason(Refused refused) {
+    public static LossReason reason(Refused refused) {
         if (refused.detail() instanceof Detail.Ended ended) {
             return reason(ended.cause());
         }
@@ -51,7 +94,7 @@ final class Errors {
     }
 
     /** Waits for a future of this library's, and throws what it failed with as it is. */
-    static <T> T await(CompletableFuture<T> future) throws InterruptedException {
+    public static <T> T await(CompletableFuture<T> future) throws InterruptedException {
         try {
             return future.get();
         } catch (ExecutionException e) {
@@ -62,7 +105,7 @@ final class Errors {
     }
 
     /** The same for a thread that goes on waiting when it is interrupted; it is interrupted again when this returns. */
-    static <T> T awaitUninterruptibly(CompletableFuture<T> future) {
+    public static <T> T awaitUninterruptibly(CompletableFuture<T> future) {
         boolean interrupted = false;
         try {
             while (true) {

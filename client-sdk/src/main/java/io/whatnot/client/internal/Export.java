@@ -58,7 +58,7 @@ final class Export {
         if (element.ephemeralSession() != 0) {
             return 0;
         }
-        lines.write(new ElementLine(element.path(), element.value(), element.ttlMillis()).toJson());
+        lines.write(new ElementJson(element.path(), element.value(), element.ttlMillis()).toJson());
         lines.write('\n');
         return 1;
     }

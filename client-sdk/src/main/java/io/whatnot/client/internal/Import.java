@@ -3,7 +3,6 @@ package io.whatnot.client.internal;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.Put;
 import io.whatnot.client.WhatnotException;
-import io.whatnot.core.model.Value;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,7 +21,7 @@ final class Import {
     private final Deque<Sent> inFlight = new ArrayDeque<>();
     private long count;
 
-    private record Sent(long line, ElementLine element, CompletableFuture<?> done) {}
+    private record Sent(long line, ElementJson element, CompletableFuture<?> done) {}
 
     Import(Namespace namespace) {
         this.namespace = namespace;
@@ -49,7 +48,7 @@ final class Import {
 
     private void send(long number, String line) throws InterruptedException {
         try {
-            ElementLine element = ElementLine.parse(line);
+            ElementJson element = ElementJson.parse(line);
             inFlight.add(new Sent(number, element, put(element)));
         } catch (IllegalArgumentException e) {
             while (!inFlight.isEmpty()) {
@@ -59,11 +58,8 @@ final class Import {
         }
     }
 
-    private CompletableFuture<?> put(ElementLine element) {
+    private CompletableFuture<?> put(ElementJson element) {
         String path = element.path().toString();
-        if (element.value().equals(Value.NONE) && element.ttlMillis() == 0) {
-            return namespace.registerAsync(path, Put.with());
-        }
         Put how = element.ttlMillis() == 0 ? Put.with() : Put.with().ttl(Duration.ofMillis(element.ttlMillis()));
         return namespace.putAsync(path, element.value(), how);
     }

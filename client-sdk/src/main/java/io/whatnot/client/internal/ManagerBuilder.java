@@ -1,37 +1,78 @@
 package io.whatnot.client.internal;
 
+import io.whatnot.client.Credentials;
 import io.whatnot.client.LossReason;
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.Prune;
+import io.whatnot.client.Raft;
 import io.whatnot.client.Recovered;
+import io.whatnot.client.Tls;
 import io.whatnot.client.internal.wire.InProcessWire;
 import io.whatnot.client.internal.wire.NettyChannels;
+import io.whatnot.client.internal.wire.PasswordTokens;
+import io.whatnot.client.internal.wire.SuppliedTokens;
 import io.whatnot.core.engine.DirectLog;
 import io.whatnot.core.engine.Engine;
+import io.whatnot.core.model.AuditRecord;
+import io.whatnot.core.model.Tracing;
+import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.core.wire.Endpoints;
-import io.whatnot.core.wire.GrpcWire;
+import io.whatnot.core.wire.ThisProcess;
+import io.whatnot.core.wire.TlsFiles;
+import io.whatnot.core.wire.Tokens;
 import io.whatnot.core.wire.Wire;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Makes managers with threads, clocks and transports of their own. */
 public final class ManagerBuilder implements NamespaceManager.Builder {
     private static final long ELECTION_MILLIS = 500;
+    /** The highest rate that a cluster can be set to. */
+    private static final int RATE_MAX = 1_000_000;
+
+    private static final int CLUSTER_NAME_MAX = 63;
+    /** Callbacks that do not block need no second thread: one wake-up serves all that have become due together. */
+    private static final int CALLBACK_THREADS_USUAL = 1;
     /** How many callbacks and listeners of one client may block before others wait for them. */
     private static final int CALLBACK_THREADS_MAX = 1_000;
 
-    private String name = "pid-" + ProcessHandle.current().pid();
+    private String name = "pid-" + ThisProcess.name();
     private String cluster = "";
     private Duration sessionTtl = Duration.ofSeconds(10);
     private Duration requestTimeout = Duration.ofSeconds(30);
     private double drift = 0.01;
     private boolean followLeader = true;
+    private Function<Class<?>, Logger> loggers = LoggerFactory::getLogger;
+    private Tracing tracing = Tracing.NONE;
+    private @Nullable Tls tls;
+    private @Nullable Credentials credentials;
+    private @Nullable Raft raft;
+    private List<String> seeds = List.of();
+    private String @Nullable [] administrators;
+    private @Nullable Consumer<AuditRecord> audit;
+    private boolean trace;
+    private final Map<String, Long> settings = new TreeMap<>();
+    private @Nullable Boolean deadlockBreak;
+    private final Map<String, Prune> pruning = new TreeMap<>();
     private Consumer<Recovered> onRecovered = recovered -> {};
     private Consumer<LossReason> onSessionLost = reason -> {};
 
@@ -43,6 +84,10 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
 
     @Override
     public NamespaceManager.Builder cluster(String name) {
+        if (name.length() > CLUSTER_NAME_MAX) {
+            throw new IllegalArgumentException("the name of a cluster has at most " + CLUSTER_NAME_MAX
+                    + " characters, but this one has " + name.length());
+        }
         this.cluster = name;
         return this;
     }
@@ -76,28 +121,249 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
 
     @Override
     public NamespaceManager.Builder onRecovered(Consumer<Recovered> listener) {
-        this.onRecovered = listener;
+        this.onRecovered = Objects.requireNonNull(listener, "listener must not be null");
         return this;
     }
 
     @Override
     public NamespaceManager.Builder onSessionLost(Consumer<LossReason> listener) {
-        this.onSessionLost = listener;
+        this.onSessionLost = Objects.requireNonNull(listener, "listener must not be null");
+        return this;
+    }
+
+    @Override
+    public NamespaceManager.Builder tls(Tls tls) {
+        this.tls = Objects.requireNonNull(tls, "tls must not be null");
+        return this;
+    }
+
+    @Override
+    public NamespaceManager.Builder credentials(Credentials credentials) {
+        this.credentials = Objects.requireNonNull(credentials, "credentials must not be null");
+        return this;
+    }
+
+    @Override
+    public NamespaceManager.Builder withLogger(System.Logger logger) {
+        Objects.requireNonNull(logger, "logger must not be null");
+        this.loggers = of -> new SystemLogger(logger, of);
+        return this;
+    }
+
+    @Override
+    public NamespaceManager.Builder withTracing(Tracing tracing) {
+        this.tracing = Objects.requireNonNull(tracing, "tracing must not be null");
+        return this;
+    }
+
+    @Override
+    public NamespaceManager.Builder withRaft(Raft raft) {
+        this.raft = Objects.requireNonNull(raft, "raft must not be null");
+        return this;
+    }
+
+    @Override
+    public NamespaceManager.Builder withGossip(String... seeds) {
+        if (seeds.length == 0) {
+            throw new IllegalArgumentException(
+                    "there are no seeds; add at least the instance that creates the cluster");
+        }
+        this.seeds = Arrays.stream(seeds).map(Endpoints::checked).toList();
+        return this;
+    }
+
+    @Override
+    public NamespaceManager.Builder withAcls(String... administrators) {
+        this.administrators = administrators.clone();
+        return this;
+    }
+
+    @Override
+    public NamespaceManager.Builder onAudit(Consumer<AuditRecord> listener) {
+        this.audit = Objects.requireNonNull(listener, "listener must not be null");
+        return this;
+    }
+
+    @Override
+    public NamespaceManager.Builder withTrace() {
+        this.trace = true;
+        return this;
+    }
+
+    @Override
+    public NamespaceManager.Builder withRateLimit(LeasesOfEach each, int perSecond, int burst) {
+        String kind = switch (Objects.requireNonNull(each, "each must not be null")) {
+            case CLIENT_NAME -> "identity";
+            case SESSION -> "session";
+            case PATH -> "path";
+        };
+        settings.put(kind + "Rate", checkedRate("perSecond", perSecond));
+        settings.put(kind + "Burst", checkedRate("burst", burst));
+        return this;
+    }
+
+    private static long checkedRate(String name, int rate) {
+        if (rate < 0 || rate > RATE_MAX) {
+            throw new IllegalArgumentException(name + " is " + rate + ", but must be from 0 to " + RATE_MAX);
+        }
+        return rate;
+    }
+
+    @Override
+    public NamespaceManager.Builder withDeadlockBreak(boolean on) {
+        this.deadlockBreak = on;
+        return this;
+    }
+
+    @Override
+    public NamespaceManager.Builder withPruning(String path, Prune policy) {
+        if (Objects.requireNonNull(policy, "policy must not be null").leaseId() != null) {
+            throw new IllegalArgumentException(
+                    "the policy for " + path + " names a lease, but the option has no lease; remove lease(...)");
+        }
+        ClientNamespace.setting("any", path, policy); // whose rules are the cluster's
+        pruning.put(path, policy);
         return this;
     }
 
     @Override
     public NamespaceManager connect(String endpoints) {
+        requireNoNode("connect(...)");
         List<String> list = Arrays.stream(endpoints.split(",", -1))
                 .map(String::strip)
                 .map(Endpoints::checked)
                 .distinct()
                 .toList();
-        return build(options(list), new GrpcWire(NettyChannels::open), () -> {});
+        return connect(options(list, onRecovered), namespace -> {}, () -> {});
+    }
+
+    private ClientManager connect(ClientOptions options, Consumer<String> onNamespace, Runnable release) {
+        NettyChannels channels = new NettyChannels(tlsFiles());
+        return build(options, channels.wire(tokens()), onNamespace, () -> {
+            channels.close();
+            release.run();
+        });
+    }
+
+    @Override
+    public NamespaceManager build() {
+        Raft own = raft;
+        if (own == null) {
+            throw new IllegalStateException(
+                    "build() starts a node in this process, and needs withRaft(...). To use an existing"
+                            + " cluster, call connect(...); for a local namespace, call local()");
+        }
+        if (!seeds.isEmpty()) {
+            own = own.set("gossip.seeds", seeds.stream().map(Raft::forNodes).collect(Collectors.joining(",")));
+        }
+        if (administrators != null) {
+            own = own.set("access.administrators", String.join(",", administrators));
+        }
+        if (!cluster.isEmpty()) {
+            own = own.set("cluster", cluster);
+        }
+        if (trace) {
+            own = own.set("queueLog", "true");
+        }
+        String authorities = own.settings().get("tls.authorities");
+        if (tls == null && authorities != null) {
+            tls = Tls.trusting(Path.of(authorities));
+        }
+        OwnNode node = new OwnNode(loggers.apply(OwnNode.class), own, audit, daemons("whatnot-node-"));
+        DeclaredState declared = new DeclaredState(
+                loggers.apply(DeclaredState.class),
+                new DeclaredState.Declared(Map.copyOf(settings), deadlockBreak, new TreeMap<>(pruning)),
+                administrator(node),
+                daemons("whatnot-options-"));
+        Consumer<Recovered> listener = onRecovered;
+        LazyManager operator = new LazyManager(administrator(node));
+        try {
+            ClientOptions options = options(endpoints(node), recovered -> {
+                declared.restore();
+                listener.accept(recovered);
+            });
+            ClientManager manager = connect(options, declared::use, () -> {
+                declared.close();
+                operator.close();
+                node.close();
+            });
+            if (administrators == null) {
+                manager.administerBy(
+                        operator); // other nodes, and this one by its address, would take it for a stranger
+            }
+            declared.start();
+            return manager;
+        } catch (RuntimeException e) {
+            node.close();
+            throw e;
+        }
+    }
+
+    /** Makes clients that may administer. Without access control those are the ones in a node's process. */
+    private Supplier<NamespaceManager> administrator(OwnNode node) {
+        ManagerBuilder client = new ManagerBuilder();
+        client.name = name;
+        client.cluster = cluster;
+        client.requestTimeout = requestTimeout;
+        client.followLeader = false;
+        client.loggers = loggers;
+        if (administrators == null) {
+            return () -> build(client.options(InProcessWire.ENDPOINT), node.wire(), namespace -> {}, () -> {});
+        }
+        client.tls = tls;
+        client.credentials = credentials;
+        return () -> client.connect(String.join(",", node.endpoints()));
+    }
+
+    /** The seeds too: if the node in this process can't go on, nobody else has told it of others yet. */
+    private List<String> endpoints(OwnNode node) {
+        return Stream.concat(node.endpoints().stream(), seeds.stream())
+                .distinct()
+                .toList();
+    }
+
+    private void requireNoNode(String call) {
+        boolean hasOption = raft != null
+                || !seeds.isEmpty()
+                || administrators != null
+                || audit != null
+                || trace
+                || !settings.isEmpty()
+                || deadlockBreak != null
+                || !pruning.isEmpty();
+        if (hasOption) {
+            throw new IllegalStateException(
+                    "withRaft(...), onAudit(...), and all options that begin with \"with\" except"
+                            + " withLogger(...) and withTracing(...) are for a node in this process, but " + call
+                            + " creates a client without a node: call build() instead, or remove these options");
+        }
+    }
+
+    private @Nullable Tokens tokens() {
+        if (credentials instanceof Credentials.Password password) {
+            return new PasswordTokens(password, System::nanoTime);
+        }
+        return credentials instanceof Credentials.Token token
+                ? new SuppliedTokens(token, daemons("whatnot-token-"))
+                : null;
+    }
+
+    private @Nullable TlsFiles tlsFiles() {
+        if (credentials != null && tls == null) {
+            throw new IllegalArgumentException(
+                    "passwords and tokens are sent only over TLS: also call tls(...), or remove credentials(...)");
+        }
+        try {
+            return tls == null ? null : new TlsFiles(tls.certificate(), tls.key(), tls.authorities());
+        } catch (IOException e) {
+            throw new IllegalArgumentException("TLS can't be used: " + e.getMessage(), e);
+        }
     }
 
     @Override
     public NamespaceManager local() {
+        requireNoNode("local()");
+        ClientOptions options = options(InProcessWire.ENDPOINT); // which may refuse them, before anything runs
         SystemScheduler scheduler = new SystemScheduler("whatnot-local");
         Engine engine = new Engine(
                 new Engine.Options(cluster.isEmpty() ? "local" : cluster, InProcessWire.ENDPOINT, ELECTION_MILLIS),
@@ -105,16 +371,28 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
                 scheduler,
                 Runnable::run,
                 Runnable::run,
-                Runnable::run,
                 InProcessWire.NOWHERE);
         engine.start();
-        return build(options(List.of(InProcessWire.ENDPOINT)), new InProcessWire(engine), () -> {
+        return build(options, new InProcessWire(engine), namespace -> {}, () -> {
             engine.close();
             scheduler.close();
         });
     }
 
-    private ClientOptions options(List<String> endpoints) {
+    /**
+     * Makes a client of a cluster in this process whose wire and time are the caller's, as tests want it.
+     *
+     * @param release called when the client is closed
+     */
+    public NamespaceManager within(Wire wire, Scheduler scheduler, InstantSource wallClock, Runnable release) {
+        return build(options(InProcessWire.ENDPOINT), wire, scheduler, wallClock, namespace -> {}, release);
+    }
+
+    private ClientOptions options(String endpoint) {
+        return options(List.of(endpoint), onRecovered);
+    }
+
+    private ClientOptions options(List<String> endpoints, Consumer<Recovered> recovered) {
         return new ClientOptions(
                 endpoints,
                 name,
@@ -123,31 +401,57 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
                 Durations.millis(requestTimeout),
                 drift,
                 followLeader,
-                onRecovered,
-                onSessionLost);
+                recovered,
+                onSessionLost,
+                loggers,
+                tracing);
     }
 
-    private static NamespaceManager build(ClientOptions options, Wire wire, Runnable release) {
+    private static ClientManager build(
+            ClientOptions options, Wire wire, Consumer<String> onNamespace, Runnable release) {
         SystemScheduler scheduler = new SystemScheduler("whatnot-timer");
+        return build(options, wire, scheduler, InstantSource.system(), onNamespace, () -> {
+            release.run();
+            scheduler.close();
+        });
+    }
+
+    private static ClientManager build(
+            ClientOptions options,
+            Wire wire,
+            Scheduler scheduler,
+            InstantSource wallClock,
+            Consumer<String> onNamespace,
+            Runnable release) {
         CallbackExecutor callbacks = new CallbackExecutor(
+                options.logger(CallbackExecutor.class),
                 scheduler,
                 daemons("whatnot-callback-"),
-                Math.max(4, Runtime.getRuntime().availableProcessors()),
+                CALLBACK_THREADS_USUAL,
                 CALLBACK_THREADS_MAX);
         SecureRandom random = new SecureRandom();
+        LazyManager own = new LazyManager(() -> {
+            ManagerBuilder local = new ManagerBuilder();
+            local.name = options.name();
+            local.loggers = options.loggers();
+            return local.local();
+        });
         return new ClientManager(
                 options,
                 wire,
                 scheduler,
-                InstantSource.system(),
+                wallClock,
                 callbacks,
                 callbacks,
+                daemons("whatnot-leader-"),
                 random.nextInt(options.endpoints().size()),
                 random,
+                onNamespace,
+                own,
                 () -> {
+                    own.close();
                     wire.close();
                     release.run();
-                    scheduler.close();
                     callbacks.close();
                 });
     }
@@ -162,5 +466,34 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
             thread.setDaemon(true);
             thread.start();
         };
+    }
+
+    /** A manager that is made when it is first needed, and closed with the one that it is made for. */
+    private static final class LazyManager implements Supplier<NamespaceManager> {
+        private final Supplier<NamespaceManager> make;
+        private @Nullable NamespaceManager manager;
+        private boolean closed;
+
+        LazyManager(Supplier<NamespaceManager> make) {
+            this.make = make;
+        }
+
+        @Override
+        public synchronized NamespaceManager get() {
+            if (closed) {
+                throw new IllegalStateException(ClientManager.CLOSED);
+            }
+            if (manager == null) {
+                manager = make.get();
+            }
+            return manager;
+        }
+
+        synchronized void close() {
+            closed = true;
+            if (manager != null) {
+                manager.close();
+            }
+        }
     }
 }

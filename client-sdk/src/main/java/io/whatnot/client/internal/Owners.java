@@ -1,29 +1,59 @@
 package io.whatnot.client.internal;
 
 import io.whatnot.core.model.Request;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** The owners that calls are for when nobody says. */
-final class Owners {
+public final class Owners {
     /** An owner of its own. */
-    static final String FRESH = "";
+    public static final String FRESH = "";
+
+    private static final AtomicLong LAST_BODY = new AtomicLong();
+
+    /** The owner that the calling thread works for; none: for itself. */
+    private static final ThreadLocal<@Nullable String> WORKS_FOR = new ThreadLocal<>();
 
     private Owners() {}
 
+    /** An owner for a body that some thread will run under a lease. */
+    public static String ofBody() {
+        return "body-" + LAST_BODY.incrementAndGet();
+    }
+
+    /** Runs a task whose calls are for that owner, as if the thread that acquired the lease ran it. */
+    public static <T extends @Nullable Object> T runAs(String owner, Callable<T> task) throws Exception {
+        String before = WORKS_FOR.get();
+        WORKS_FOR.set(owner);
+        try {
+            return task.call();
+        } finally {
+            if (before == null) {
+                WORKS_FOR.remove();
+            } else {
+                WORKS_FOR.set(before);
+            }
+        }
+    }
+
     /** The same, if it may be one. */
-    static String checked(String owner) {
+    public static String checked(String owner) {
         if (owner.length() > Request.OWNER_MAX) {
             throw new IllegalArgumentException(
                     "owner has " + owner.length() + " characters, but may have at most " + Request.OWNER_MAX);
         }
         if (owner.chars().anyMatch(Character::isISOControl)) {
-            throw new IllegalArgumentException("owner has a control character; leave it out");
+            throw new IllegalArgumentException("owner has a control character; remove it");
         }
         return owner;
     }
 
-    /** The calling thread. A thread's id is not used again in the life of the process. */
-    @SuppressWarnings("deprecation") // threadId() is not in Java 17
+    /** The calling thread, or the owner that it works for. A thread's id is not used again in the life of the process. */
+    @SuppressWarnings("deprecation")
+    public // threadId() is not in Java 17
     static String ofThread() {
-        return "thread-" + Thread.currentThread().getId();
+        String owner = WORKS_FOR.get();
+        return owner == null ? "thread-" + Thread.currentThread().getId() : owner;
     }
 }

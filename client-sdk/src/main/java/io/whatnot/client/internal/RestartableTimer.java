@@ -1,6 +1,6 @@
 package io.whatnot.client.internal;
 
-import io.whatnot.client.internal.Guard.Afterwards;
+import io.whatnot.client.internal.ClientLock.DeferredActions;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.time.Scheduler.Timer;
 import java.util.function.Consumer;
@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  * A timer for one task, which can be started again and stopped. Whoever owns it stops it when nobody needs the task any
  * more: a timer that is left running keeps everything that its task refers to in memory. Guarded.
  */
-final class RestartableTimer {
+public final class RestartableTimer {
     private final Scheduler scheduler;
-    private final Guard guard;
-    private final Consumer<Afterwards> task;
+    private final ClientLock lock;
+    private final Consumer<DeferredActions> task;
     private @Nullable Timer running;
 
     /**
@@ -21,30 +21,30 @@ final class RestartableTimer {
      *
      * @param task what it runs, with the guard held
      */
-    RestartableTimer(Scheduler scheduler, Guard guard, Consumer<Afterwards> task) {
+    public RestartableTimer(Scheduler scheduler, ClientLock lock, Consumer<DeferredActions> task) {
         this.scheduler = scheduler;
-        this.guard = guard;
+        this.lock = lock;
         this.task = task;
     }
 
     /** Runs the task once after that time, and not at the time that was set before. */
-    void start(long delayMillis) {
+    public void start(long delayMillis) {
         stop();
         Timer[] started = new Timer[1];
         started[0] = scheduler.schedule(
                 Math.max(1, delayMillis),
-                () -> guard.run(after -> {
+                () -> lock.run(deferred -> {
                     // The timer may have been stopped while its thread waited for the guard.
                     if (running != null && running == started[0]) {
                         running = null;
-                        task.accept(after);
+                        task.accept(deferred);
                     }
                 }));
         running = started[0];
     }
 
     /** The task does not run any more. */
-    void stop() {
+    public void stop() {
         if (running != null) {
             running.cancel();
             running = null;

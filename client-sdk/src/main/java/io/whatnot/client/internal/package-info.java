@@ -1,11 +1,11 @@
 /**
  * How the client does what its API says. Not for users; anything here may change.
  *
- * <p>{@link io.whatnot.client.internal.RequestSender} gets calls to a node and answers back, whatever breaks meanwhile;
- * {@link io.whatnot.client.internal.SessionKeeper} numbers commands, keeps the session alive and knows until when it
- * surely is; {@link io.whatnot.client.internal.WatchStream} does for watches what the sender does for calls. All state of
- * one client is guarded by one lock, {@link io.whatnot.client.internal.Guard}; nothing is sent, and nobody told anything,
- * while it is held.
+ * <p>This package has the objects behind the API that fit none of the packages below, and what all of those share. All state of one client
+ * is guarded by one lock, {@link io.whatnot.client.internal.ClientLock}. Nothing is sent, and no code of users is called, while it is held.
+ *
+ * <p>{@code lease}, {@code session} and {@code connection} work closely together and know each other. {@code watch} uses
+ * {@code connection} alone, and {@code wire} uses none of them.
  */
 @NullMarked
 package io.whatnot.client.internal;

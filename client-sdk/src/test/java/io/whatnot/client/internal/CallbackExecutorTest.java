@@ -2,18 +2,24 @@ package io.whatnot.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.time.SystemScheduler;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 @Timeout(60)
 final class CallbackExecutorTest {
+    private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutorTest.class);
+
     private final SystemScheduler scheduler = new SystemScheduler("test-timer");
     private final AtomicBoolean noThreads = new AtomicBoolean();
     private final AtomicInteger started = new AtomicInteger();
@@ -26,7 +32,7 @@ final class CallbackExecutorTest {
         thread.setDaemon(true);
         thread.start();
     };
-    private final CallbackExecutor executor = new CallbackExecutor(scheduler, newThread, 2, 8);
+    private final CallbackExecutor executor = new CallbackExecutor(LOG, scheduler, newThread, 2, 8);
 
     @AfterEach
     void close() {
@@ -52,6 +58,56 @@ final class CallbackExecutorTest {
         assertThat(ran.getCount()).isEqualTo(10);
         noThreads.set(false);
         await(ran);
+    }
+
+    /** A timer whose time a test moves. */
+    private static final class ManualScheduler implements Scheduler {
+        private long nanos;
+        private Runnable next = () -> {};
+
+        @Override
+        public synchronized long nanoTime() {
+            return nanos;
+        }
+
+        @Override
+        public synchronized Timer schedule(long delayMillis, Runnable task) {
+            next = task;
+            return () -> {};
+        }
+
+        void passMillis(long millis) {
+            Runnable due;
+            synchronized (this) {
+                nanos += TimeUnit.MILLISECONDS.toNanos(millis);
+                due = next;
+                next = () -> {};
+            }
+            due.run();
+        }
+    }
+
+    @Test
+    void aThreadIsAddedWhenTasksBlockAndNotWhenThereAreOnlyMany() throws InterruptedException {
+        ManualScheduler time = new ManualScheduler();
+        CallbackExecutor usual = new CallbackExecutor(LOG, time, newThread, 1, 8);
+        Semaphore mayEnd = new Semaphore(0);
+        Semaphore ended = new Semaphore(0);
+        for (int i = 0; i < 100; i++) {
+            usual.execute(() -> {
+                mayEnd.acquireUninterruptibly();
+                ended.release();
+            });
+        }
+        mayEnd.release(50);
+        assertThat(ended.tryAcquire(50, 30, TimeUnit.SECONDS)).isTrue();
+        time.passMillis(25);
+        assertThat(started).as("50 tasks wait, and 50 ended within 25 ms").hasValue(1);
+
+        time.passMillis(25);
+        assertThat(started).as("none ended since").hasValue(2);
+        mayEnd.release(50);
+        usual.close();
     }
 
     @Test

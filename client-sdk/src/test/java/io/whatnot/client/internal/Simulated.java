@@ -18,6 +18,10 @@ import java.util.random.RandomGenerator;
 public final class Simulated {
     private Simulated() {}
 
+    private static NamespaceManager none() {
+        throw new UnsupportedOperationException("it would have a thread and a clock of its own");
+    }
+
     /** A client that begins at the first of its endpoints; it has no thread that the test did not give it. */
     public static NamespaceManager client(
             ClientOptions options,
@@ -27,7 +31,19 @@ public final class Simulated {
             Executor callbacks,
             Executor listeners,
             RandomGenerator random) {
-        return new ClientManager(options, wire, scheduler, wallClock, callbacks, listeners, 0, random, () -> {});
+        return new ClientManager(
+                options,
+                wire,
+                scheduler,
+                wallClock,
+                callbacks,
+                listeners,
+                callbacks,
+                0,
+                random,
+                namespace -> {},
+                Simulated::none,
+                () -> {});
     }
 
     /** Sends what users have only blocking calls for, with an owner of its own. */

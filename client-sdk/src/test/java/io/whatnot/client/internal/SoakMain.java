@@ -73,7 +73,6 @@ public final class SoakMain {
                 time,
                 Runnable::run,
                 Runnable::run,
-                Runnable::run,
                 InProcessWire.NOWHERE);
         engine.start();
         AtomicInteger timers = new AtomicInteger();

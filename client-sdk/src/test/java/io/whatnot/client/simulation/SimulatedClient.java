@@ -17,6 +17,7 @@ import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.ClientOptions;
 import io.whatnot.client.internal.Simulated;
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.AccessCommand;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
@@ -25,11 +26,13 @@ import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Mode;
 import io.whatnot.core.model.NamespaceCommand;
+import io.whatnot.core.model.Permission;
 import io.whatnot.core.model.PoolCommand;
 import io.whatnot.core.model.PruneCommand;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.Right;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Transaction;
@@ -46,6 +49,7 @@ import io.whatnot.core.testing.simulation.TransactionChecker;
 import io.whatnot.core.testing.simulation.WatchChecker;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -68,6 +72,14 @@ final class SimulatedClient {
     /** What comes and goes as a whole. */
     static final String DROPPED = "d";
 
+    /** Whom all clients have shown to be, where there is access control; one role of his changes. */
+    static final String USER = "worker";
+
+    /** Where the rights of that role are, which come and go. */
+    static final String GUARDED = "g";
+
+    private static final List<String> GUARDED_PATHS = List.of("/", "/a", "/a/x", "/b");
+
     /** Where elements are that transactions alone change. */
     private static final String TRANSACTED = "t";
 
@@ -82,6 +94,7 @@ final class SimulatedClient {
     private static final List<String> POOL_PATHS = List.of("/p", "/p/one", "/p/x");
     private static final int WATCHES_MAX = 3;
     private static final int HELD_MAX = 6;
+    private static final long SETTLED_NANOS = 10_000_000_000L;
     /** Of its session, of its connections, and of releases and cancels that it sends again. */
     private static final int TIMERS_OF_A_CLIENT = 12;
 
@@ -96,6 +109,10 @@ final class SimulatedClient {
 
     private final List<LeaseContext> held = new ArrayList<>();
     private final List<LeaseId> known = new ArrayList<>();
+    /** How many requests for leases an owner has under way, and how many there were. */
+    private final Map<String, Integer> underWayOf = new HashMap<>();
+
+    private final Map<String, Integer> requestsOf = new HashMap<>();
     private final Map<Integer, CompletableFuture<LeaseContext>> asked = new TreeMap<>();
     private final Map<WatchSubscription, WatchChecker.Watcher> watches = new LinkedHashMap<>();
     /** Watches that no node had started in time; they start later, and nobody is told when. */
@@ -104,6 +121,12 @@ final class SimulatedClient {
     private final Set<String> underWay = new LinkedHashSet<>();
     /** What it saw last of each element that transactions are about: its revision; 0 for none. */
     private final Map<String, Long> seen = new TreeMap<>();
+
+    /** Calls whose callers were told lately that nobody knows whether they took effect. */
+    private int unsettled;
+
+    /** Those where rights come and go, which end by themselves. */
+    private int guardedWatches;
 
     private long listenersHeldUpUntil;
     private int operations;
@@ -173,6 +196,10 @@ final class SimulatedClient {
             if (failure != null && !(failure instanceof WhatnotException) && !future.isCancelled()) {
                 world.violations.add("the SDK fails only as it says", call + " -> " + failure);
             }
+            if (failure instanceof WhatnotException unknown && unknown.outcome() == Outcome.UNKNOWN) {
+                unsettled++; // it is sent on behind the caller's back until its fate is known
+                process.after(SETTLED_NANOS, () -> unsettled--);
+            }
             if (failure instanceof WhatnotException refused && refused.code() == ErrorCode.INTERNAL) {
                 world.violations.add("I17 only what is broken throws", call + " -> " + failure);
             }
@@ -198,22 +225,55 @@ final class SimulatedClient {
                 Duration.ofMillis(List.of(0L, 50L, 500L, 2_000L, 5_000L).get(dice.nextInt(5))));
         long holdMillis = List.of(1L, 20L, 200L, 1_000L, 100_000L).get(dice.nextInt(5));
         int number = operations;
-        CompletableFuture<LeaseContext> future = ask(request, number);
+        CompletableFuture<LeaseContext> future = ask(request, owner, number);
         track("acquires " + List.of(targets) + " as " + owner, future);
         future.whenComplete((lease, failure) -> {
             asked.remove(number);
             if (lease != null) {
                 granted(lease, where, owner, holdMillis);
+            } else if (!owner.isEmpty()) {
+                insist(where, targets, owner);
             }
         });
     }
 
-    private CompletableFuture<LeaseContext> ask(LeaseRequest request, int number) {
+    /** Asks again at once, as a thread does in a loop. */
+    private void insist(Namespace where, Target[] targets, String owner) {
+        int number = ++operations;
+        LeaseRequest request =
+                where.leaseAll(targets).owner(owner).ttl(Duration.ofMillis(100)).waitTimeout(Duration.ofSeconds(1));
+        process.after(0, () -> {
+            if (underWayOf.getOrDefault(owner, 0) > 0) {
+                return;
+            }
+            CompletableFuture<LeaseContext> future = ask(request, owner, number);
+            track("insists on " + List.of(targets) + " as " + owner, future);
+            future.whenComplete((lease, failure) -> {
+                asked.remove(number);
+                if (lease != null) {
+                    granted(lease, where, owner, 1);
+                }
+            });
+        });
+    }
+
+    private CompletableFuture<LeaseContext> ask(LeaseRequest request, String owner, int number) {
         String label = name + "-" + number;
         world.waits.begin(label, process);
+        boolean isOnly = underWayOf.merge(owner, 1, Integer::sum) == 1;
+        int requests = requestsOf.merge(owner, 1, Integer::sum);
         CompletableFuture<LeaseContext> future = request.label(label).acquireAsync();
         asked.put(number, future);
-        future.whenComplete((lease, failure) -> world.waits.end(label));
+        future.whenComplete((lease, failure) -> {
+            world.waits.end(label);
+            underWayOf.merge(owner, -1, Integer::sum);
+            if (isOnly
+                    && requests == requestsOf.getOrDefault(owner, 0)
+                    && failure instanceof WhatnotException refused
+                    && refused.code() == ErrorCode.OWNER_BUSY) {
+                world.violations.add("who waits for one thing at a time is not told that he waits already", label);
+            }
+        });
         return future;
     }
 
@@ -235,7 +295,7 @@ final class SimulatedClient {
                 Duration.ofMillis(List.of(0L, 500L, 2_000L, 5_000L).get(dice.nextInt(4))));
         long holdMillis = List.of(1L, 20L, 200L, 1_000L, 100_000L).get(dice.nextInt(5));
         int number = operations;
-        CompletableFuture<LeaseContext> future = ask(request, number);
+        CompletableFuture<LeaseContext> future = ask(request, owner, number);
         track("claims " + slots + " at " + path + " as " + owner, future);
         future.whenComplete((claim, failure) -> {
             asked.remove(number);
@@ -292,6 +352,77 @@ final class SimulatedClient {
                         new ElementCommand.Register(PRUNED, path, 0),
                         Result.Done.class);
         }
+    }
+
+    /** Works where rights come and go, or has them come and go. */
+    void useRights(SplittableRandom dice, boolean hasAccessControl) {
+        String path = GUARDED_PATHS.get(dice.nextInt(GUARDED_PATHS.size()));
+        Namespace guarded = manager.namespace(GUARDED);
+        switch (dice.nextInt(8)) {
+            case 0, 1, 2 -> {
+                if (hasAccessControl) {
+                    changeRights(path, dice);
+                }
+            }
+            case 3, 4 -> {
+                Target target = dice.nextInt(3) == 0 ? Target.prefix(path) : Target.element(path);
+                CompletableFuture<LeaseContext> future = guarded.leaseAll(target)
+                        .waitTimeout(Duration.ofSeconds(1))
+                        .acquireAsync();
+                long holdMillis = 1L + dice.nextInt(2_000);
+                track("locks " + target + " in " + GUARDED, future);
+                future.whenComplete((lease, failure) -> {
+                    if (lease != null) {
+                        granted(lease, guarded, "", holdMillis);
+                    }
+                });
+            }
+            case 5 -> watchGuarded(guarded, path, 100 + dice.nextInt(3_000));
+            default -> {
+                String id = name + "/" + operations;
+                CompletableFuture<Result.Written> future = guarded.putAsync(path, value(id), Put.with());
+                track("puts " + id + " at " + path + " in " + GUARDED, future);
+                future.whenComplete((written, failure) -> effect(id, written, failure));
+            }
+        }
+    }
+
+    private void changeRights(String path, SplittableRandom dice) {
+        Right[] rights = dice.nextBoolean()
+                ? new Right[] {Right.WRITE, Right.LOCK, Right.WATCH}
+                : new Right[] {List.of(Right.WRITE, Right.LOCK, Right.WATCH).get(dice.nextInt(3))};
+        Permission permission =
+                dice.nextInt(3) == 0 ? Permission.allow(GUARDED, path, rights) : Permission.deny(GUARDED, path, rights);
+        if (dice.nextBoolean()) {
+            send("adds " + permission, new AccessCommand.AddPermission(Poison.GUEST, permission), Result.Done.class);
+        } else {
+            send(
+                    "removes " + permission,
+                    new AccessCommand.RemovePermission(Poison.GUEST, permission),
+                    Result.Done.class);
+        }
+    }
+
+    private void watchGuarded(Namespace guarded, String path, long millis) {
+        String who = name + " watching " + GUARDED + ":" + path;
+        WatchSubscription watch = guarded.watch(path).recursive().start(new WatchListener() {
+            @Override
+            public void events(Revision at, List<WatchEvent> events) {
+                events.forEach(event -> world.rights.told(who, at.value(), event.path()));
+            }
+
+            @Override
+            public void ended(WhatnotException why) {
+                if (why.code() != ErrorCode.PERMISSION_DENIED && why.code() != ErrorCode.NO_SUCH_NAMESPACE) {
+                    world.violations.add("I9 a watch goes on", who + " ended: " + why);
+                }
+            }
+        });
+        guardedWatches++;
+        process.after(millis * 1_000_000, () -> {
+            watch.close();
+            guardedWatches--;
+        });
     }
 
     private void granted(LeaseContext lease, Namespace where, String owner, long holdMillis) {
@@ -756,7 +887,10 @@ final class SimulatedClient {
      * beside one for each lease, wait and call there are few.
      */
     void look() {
-        int useful = TIMERS_OF_A_CLIENT + 2 * (held.size() + asked.size() + underWay.size()) + watches.size();
+        int useful = TIMERS_OF_A_CLIENT
+                + 2 * (held.size() + asked.size() + underWay.size())
+                + watches.size()
+                + 2 * (guardedWatches + unsettled);
         if (process.timers() > useful) {
             world.violations.add(
                     "I15 a client keeps nothing of what is over",

@@ -73,7 +73,8 @@ final class Simulator {
         this.drift = clocksWithinDrift ? 0.004 : 0.05;
         int size = chance.nextInt(4) == 0 ? 5 : 3;
         int historyEventsMax = chance.nextInt(3) == 0 ? 2 + chance.nextInt(14) : 100_000;
-        this.cluster = new SimulatedCluster(simulation, violations, size, drift, historyEventsMax);
+        this.cluster = new SimulatedCluster(
+                simulation, violations, size, drift, historyEventsMax, hasAccessControl() ? SimulatedClient.USER : "");
         this.clocksAreSetBack = chance.nextBoolean();
         int valueBytes = chance.nextInt(8) == 0 ? 40_000 : 1 + chance.nextInt(20);
         this.world = new World(simulation, violations, cluster, clocksWithinDrift, 1 + drift, valueBytes);
@@ -82,6 +83,10 @@ final class Simulator {
             lastEntryMillis = commit.after().timeMillis();
             lastEntryAppendedNanos = commit.appendedNanos();
         });
+    }
+
+    private boolean hasAccessControl() {
+        return seed % 3 == 1;
     }
 
     /** The steps of a seed. */
@@ -129,7 +134,8 @@ final class Simulator {
                         + world.locks.expiries() + " told=" + world.watches.delivered() + " resyncs=" + world.resyncs()
                         + " taken=" + world.locks.takenAway() + " drops=" + world.watches.drops() + " listed="
                         + world.watches.listings()
-                        + " pruned=" + world.pruned.pruned() + " thrown=" + world.effects.thrown() + " term="
+                        + " pruned=" + world.pruned.pruned() + " rights=" + world.rights.counts() + " thrown="
+                        + world.effects.thrown() + " term="
                         + cluster.log().term() + " frames="
                         + cluster.network().frames() + " happenings=" + simulation.happenings() + " millis="
                         + simulation.millis());
@@ -208,6 +214,7 @@ final class Simulator {
             case CLAIM -> client.claim(dice);
             case CREATE_POOL -> client.createPool(dice);
             case PRUNE -> client.prune(dice);
+            case RIGHTS -> client.useRights(dice, hasAccessControl());
             case CLOSE -> {
                 if (dice.nextInt(4) == 0) {
                     client.close();

@@ -40,6 +40,7 @@ record Step(long gapNanos, Kind kind, int who, long dice) {
         CLAIM(8),
         CREATE_POOL(1),
         PRUNE(6),
+        RIGHTS(6),
 
         ELECT(-6),
         ELECT_ANOTHER(-4),

@@ -1,9 +1,11 @@
 package io.whatnot.client.simulation;
 
+import io.whatnot.core.state.Poison;
 import io.whatnot.core.testing.simulation.EffectChecker;
 import io.whatnot.core.testing.simulation.LinearizabilityChecker;
 import io.whatnot.core.testing.simulation.LockChecker;
 import io.whatnot.core.testing.simulation.PruneChecker;
+import io.whatnot.core.testing.simulation.RightsChecker;
 import io.whatnot.core.testing.simulation.SimulatedCluster;
 import io.whatnot.core.testing.simulation.Simulation;
 import io.whatnot.core.testing.simulation.TransactionChecker;
@@ -25,6 +27,7 @@ final class World {
     final WatchChecker watches;
     final LinearizabilityChecker registers;
     final TransactionChecker transactions;
+    final RightsChecker rights;
     /** How long values are. */
     final int valueBytes;
 
@@ -49,11 +52,13 @@ final class World {
         this.watches = new WatchChecker(violations, cluster.witness());
         this.registers = new LinearizabilityChecker(simulation::nanos, violations::add);
         this.transactions = new TransactionChecker(violations);
+        this.rights = new RightsChecker(violations, SimulatedClient.GUARDED, Poison.GUEST);
         cluster.witness().show(locks);
         cluster.witness().show(waits);
         cluster.witness().show(effects);
         cluster.witness().show(pruned);
         cluster.witness().show(watches);
+        cluster.witness().show(rights);
     }
 
     /** A change whose client may never learn what became of it; but the log knows. */

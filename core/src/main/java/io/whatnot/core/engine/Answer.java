@@ -15,10 +15,15 @@ import io.whatnot.core.state.State;
  * @param timeMillis cluster time that is surely not before the receipt of the call; 0 if the answer proves none
  * @param notProposed whether the call was refused before it reached the log
  */
-record Answer(Result result, long timeMillis, boolean notProposed) {
+public record Answer(Result result, long timeMillis, boolean notProposed) {
     /** Who waits for an answer; told once, by any thread, and must not block. */
-    interface Sink {
+    public interface Sink {
         void answer(Answer answer);
+
+        /** The trace that the request belongs to, for those it is passed on to; empty if it is not traced. */
+        default String trace() {
+            return "";
+        }
 
         /** Whether anybody is still there to be told; else the answer need not be made. */
         default boolean isWanted() {
@@ -26,21 +31,27 @@ record Answer(Result result, long timeMillis, boolean notProposed) {
         }
     }
 
-    static Answer refusedBeforeTheLog(ErrorCode code, String message) {
+    public static Answer refusedBeforeTheLog(ErrorCode code, String message) {
         return new Answer(new Refused(code, message), 0, true);
     }
 
-    static Answer tryLater(String message, long millis) {
+    public static Answer tryLater(String message, long millis) {
         return new Answer(new Refused(ErrorCode.RATE_LIMITED, message, new Detail.RetryAfter(millis)), 0, true);
     }
 
+    /** Nothing is served yet, for nobody knows who may do what. */
+    public static Answer accessAwaited() {
+        return refusedBeforeTheLog(
+                ErrorCode.UNAVAILABLE, "access control is configured, but has not started yet; try again");
+    }
+
     /** Nobody knows whether it has reached the log. */
-    static Answer unknown(String message) {
+    public static Answer unknown(String message) {
         return new Answer(new Refused(ErrorCode.UNAVAILABLE, message), 0, false);
     }
 
     /** The refusal of what breaks a rule of the model. */
-    static Refused refusal(IllegalArgumentException broken) {
+    public static Refused refusal(IllegalArgumentException broken) {
         ErrorCode code = broken instanceof PathException
                 ? ErrorCode.INVALID_PATH
                 : broken instanceof UnsupportedException ? ErrorCode.UNSUPPORTED : ErrorCode.INVALID_ARGUMENT;
@@ -48,7 +59,7 @@ record Answer(Result result, long timeMillis, boolean notProposed) {
     }
 
     /** About a session that is not in this node's state, for it has ended or is not there yet. */
-    static Answer unknownSession(State state, long session) {
+    public static Answer unknownSession(State state, long session) {
         if (session > state.revision()) {
             return notKnownYet(session);
         }
@@ -60,7 +71,7 @@ record Answer(Result result, long timeMillis, boolean notProposed) {
     }
 
     /** About a session that this node has not come to yet. */
-    static Answer notKnownYet(long session) {
+    public static Answer notKnownYet(long session) {
         return refusedBeforeTheLog(ErrorCode.UNAVAILABLE, "this node does not know session " + session + " yet");
     }
 }

@@ -7,9 +7,9 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /** What this node has counted since it started; for its status, and for whoever asks why. */
-final class Counters {
+public final class Counters {
     /** What is counted, besides refusals by their code. */
-    enum Counter {
+    public enum Counter {
         ENTRIES_APPLIED,
         REQUESTS_APPLIED,
         EVENTS,
@@ -22,13 +22,16 @@ final class Counters {
         STREAMS_BROKEN,
         WATCHES_COMPACTED,
         QUEUE_LOG_LEFT_OUT,
+        AUDIT_LEFT_OUT,
+        LOGINS_REFUSED,
+        CALLS_UNAUTHENTICATED,
         OBSERVER_FAILURES
     }
 
     private final Map<Counter, LongAdder> counters = new EnumMap<>(Counter.class);
     private final Map<ErrorCode, LongAdder> refusals = new EnumMap<>(ErrorCode.class);
 
-    Counters() {
+    public Counters() {
         for (Counter counter : Counter.values()) {
             counters.put(counter, new LongAdder());
         }
@@ -38,22 +41,22 @@ final class Counters {
     }
 
     @SuppressWarnings("NullAway") // there is one for each
-    void count(Counter counter) {
+    public void count(Counter counter) {
         counters.get(counter).increment();
     }
 
     @SuppressWarnings("NullAway") // there is one for each
-    void add(Counter counter, long count) {
+    public void add(Counter counter, long count) {
         counters.get(counter).add(count);
     }
 
     @SuppressWarnings("NullAway") // there is one for each
-    void countRefusal(ErrorCode code) {
+    public void countRefusal(ErrorCode code) {
         refusals.get(code).increment();
     }
 
     /** Everything counted, by a name in lower case; refusals as {@code refused_code}, if there were any. */
-    Map<String, Long> all() {
+    public Map<String, Long> all() {
         Map<String, Long> all = new TreeMap<>();
         counters.forEach((counter, sum) -> all.put(counter.name().toLowerCase(java.util.Locale.ROOT), sum.sum()));
         refusals.forEach((code, sum) -> {

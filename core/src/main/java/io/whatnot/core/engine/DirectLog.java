@@ -18,14 +18,37 @@ public final class DirectLog implements ReplicatedLog {
 
     private final Queue<Appended> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger rounds = new AtomicInteger();
+    private final long term;
+    private final @Nullable Reforming reforming;
     private volatile @Nullable Listener listener;
     private volatile boolean closed;
+    private volatile long longestTtlMillis;
     private long index;
+
+    /** The log of a new cluster. */
+    public DirectLog() {
+        this(1, null);
+    }
+
+    private DirectLog(long term, @Nullable Reforming reforming) {
+        this.term = term;
+        this.reforming = reforming;
+    }
+
+    /** The log of the same cluster after it has lost its memory: empty, and the next term begins a new epoch. */
+    public DirectLog afterLossOfMemory() {
+        return new DirectLog(term + 1, new Reforming(longestTtlMillis));
+    }
 
     @Override
     public void start(Listener listener) {
         this.listener = listener;
-        listener.leading(1, null);
+        listener.leading(term, reforming);
+    }
+
+    /** Whether everything that was appended so far has been applied. */
+    public boolean isIdle() {
+        return rounds.get() == 0;
     }
 
     @Override
@@ -53,11 +76,11 @@ public final class DirectLog implements ReplicatedLog {
     }
 
     @Override
-    public void readIndex(Reader reader) {
+    public void readIndex(ReadIndexCallback callback) {
         if (closed) {
-            reader.failed("the log is closed");
+            callback.failed("the log is closed");
         } else {
-            reader.caughtUp();
+            callback.caughtUp();
         }
     }
 
@@ -66,9 +89,10 @@ public final class DirectLog implements ReplicatedLog {
         return true;
     }
 
-    /** There is no disk, and nothing to re-form. */
+    /** There is no disk; this remembers it for {@link #afterLossOfMemory}. */
     @Override
     public void noteLongestTtl(long millis, Runnable then) {
+        longestTtlMillis = Math.max(longestTtlMillis, millis);
         then.run();
     }
 

@@ -4,8 +4,25 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.whatnot.core.engine.Counters.Counter;
 import io.whatnot.core.engine.Observers.Observer;
+import io.whatnot.core.engine.ingress.Admission;
+import io.whatnot.core.engine.ingress.ControlHub;
+import io.whatnot.core.engine.ingress.LeaderLink;
+import io.whatnot.core.engine.ingress.RequestHandler;
+import io.whatnot.core.engine.leader.AccessBeginner;
+import io.whatnot.core.engine.leader.ClusterClock;
+import io.whatnot.core.engine.leader.ClusterTicker;
+import io.whatnot.core.engine.leader.FeatureLevelCoordinator;
+import io.whatnot.core.engine.leader.LeaderActivation;
+import io.whatnot.core.engine.leader.MemoryLimit;
+import io.whatnot.core.engine.leader.Proposer;
+import io.whatnot.core.engine.read.CatchUp;
+import io.whatnot.core.engine.read.HeldStates;
+import io.whatnot.core.engine.read.Reader;
+import io.whatnot.core.engine.watch.Histories;
+import io.whatnot.core.engine.watch.WatchHub;
 import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.Tracing;
 import io.whatnot.core.model.UnsupportedException;
 import io.whatnot.core.protocol.EntryCodec;
 import io.whatnot.core.protocol.v1.V1;
@@ -14,12 +31,15 @@ import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.Settings;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.UnsupportedLevelException;
+import io.whatnot.core.time.ProcessUsage;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
-import io.whatnot.core.wire.Origin;
+import io.whatnot.core.wire.Peer;
+import io.whatnot.core.wire.UnreadBytes;
 import io.whatnot.core.wire.Wire;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -69,9 +89,13 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     private final Scheduler scheduler;
     private final NamespaceStateMachine machine;
     private final Counters counters = new Counters();
-    private final Leadership leadership;
-    private final LeaderDuties duties;
-    private final Levels levels;
+    private final RequestStatistics requests = new RequestStatistics();
+    private final UnreadBytes unread = new UnreadBytes(HeapBudget.own().unreadBytes());
+    private final LeaderActivation activation;
+    private final AccessGate accessGate = new AccessGate();
+    private final AccessBeginner accessBeginner;
+    private final ClusterTicker ticker;
+    private final FeatureLevelCoordinator levelCoordinator;
     private final MemoryLimit memory;
     private final Proposer proposer;
     private final CatchUp catchUp;
@@ -80,6 +104,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     private final ControlHub controlHub;
     private final WatchHub watchHub;
     private volatile @Nullable QueueLog queueLog;
+    private volatile @Nullable AuditTrail auditTrail;
     private volatile Observers observers = new Observers(counters, ObserverFault.NONE);
     private volatile long appliedIndex;
 
@@ -88,59 +113,76 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
      *
      * @param log what it appends to and applies from
      * @param scheduler its clock and timer
-     * @param replies where answers are put into frames
      * @param reads where queries are answered
      * @param watches where watchers are served
      * @param peers how a follower reaches the leader
      */
     public Engine(
-            Options options,
-            ReplicatedLog log,
-            Scheduler scheduler,
-            Executor replies,
-            Executor reads,
-            Executor watches,
-            Wire peers) {
+            Options options, ReplicatedLog log, Scheduler scheduler, Executor reads, Executor watches, Wire peers) {
         this.options = options;
         this.log = log;
         this.scheduler = scheduler;
         this.machine = new NamespaceStateMachine(Settings.DEFAULT, options.levelMax);
         ClusterClock clock = new ClusterClock(scheduler, options.electionTimeoutMillis);
-        Views views = new Views(scheduler);
+        HeldStates heldStates = new HeldStates(scheduler);
         this.proposer = new Proposer(log, clock);
-        this.leadership = new Leadership(machine, log, scheduler, this::serve);
-        this.duties = new LeaderDuties(clock, proposer, scheduler);
-        this.levels = new Levels(options.endpoint, options.levelMax, log, machine, proposer, scheduler);
+        this.activation = new LeaderActivation(machine, log, scheduler, this::serve);
+        this.ticker = new ClusterTicker(clock, proposer, scheduler);
+        this.levelCoordinator =
+                new FeatureLevelCoordinator(options.endpoint, options.levelMax, log, machine, proposer, scheduler);
+        this.accessBeginner = new AccessBeginner(accessGate, machine, proposer, scheduler);
         this.memory = new MemoryLimit(options.endpoint, log, scheduler);
         this.catchUp = new CatchUp(machine, log, scheduler, reads);
-        this.reader = new Reader(machine, log, duties, clock, views, catchUp, reads);
+        this.reader = new Reader(machine, log, ticker, clock, heldStates, catchUp, accessGate, reads);
         this.link = new LeaderLink(options.clusterName, machine, peers, counters);
         RequestHandler handler = new RequestHandler(
                 options.levelMax,
                 machine,
                 proposer,
-                duties,
+                ticker,
                 new Admission(scheduler),
                 memory,
-                leadership,
-                levels,
+                activation,
+                levelCoordinator,
+                accessGate,
                 log,
                 link);
-        this.controlHub = new ControlHub(options.clusterName, machine, handler, reader, catchUp, counters, replies);
+        this.controlHub =
+                new ControlHub(options.clusterName, machine, handler, reader, catchUp, counters, scheduler, unread);
         this.watchHub = new WatchHub(
                 options.clusterName,
                 machine,
-                new Histories(Histories.Bounds.DEFAULT.withEvents(options.historyEventsMax)),
-                views,
+                Histories.Bounds.DEFAULT.withEvents(options.historyEventsMax),
+                heldStates,
                 catchUp,
+                accessGate,
                 counters,
                 scheduler,
+                unread,
                 watches);
     }
 
     /** Has every step of every queue told there. To be called before {@link #start}. */
     public void logQueues(QueueLog to) {
         queueLog = to;
+    }
+
+    /** Tells who does what. To be called before {@link #start}. Nothing is told without access control. */
+    public void audit(AuditTrail to) {
+        auditTrail = to;
+    }
+
+    /** Has requests traced whose clients ask for it. */
+    public void trace(Tracing to) {
+        controlHub.trace(to);
+    }
+
+    /**
+     * The cluster is to have access control: this node serves nobody before that has begun, and begins it if it leads. To be called
+     * before {@link #start}.
+     */
+    public void controlAccess(AccessMemory memory) {
+        accessGate.require(memory);
     }
 
     /** Plants a bug beside the state machine, for a test. To be called before {@link #start}. */
@@ -156,17 +198,27 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
 
     /** A client in this process opens a control stream. */
     public FrameListener<V1.ControlFrame> control(FrameStream<V1.ControlReply> stream) {
-        return control(stream, Origin.HERE);
+        return control(stream, Peer.HERE);
     }
 
-    /** A client opens a control stream, from there. */
-    public FrameListener<V1.ControlFrame> control(FrameStream<V1.ControlReply> stream, Origin origin) {
-        return new FirstFrameTimeout<>(controlHub.open(stream, origin), stream, scheduler, counters);
+    /** A client opens a control stream. */
+    public FrameListener<V1.ControlFrame> control(FrameStream<V1.ControlReply> stream, Peer peer) {
+        return new FirstFrameTimeout<>(controlHub.open(stream, peer), stream, scheduler, counters);
+    }
+
+    /** A client in this process opens a watch stream. */
+    public FrameListener<V1.WatchFrame> watch(FrameStream<V1.WatchReply> stream) {
+        return watch(stream, Peer.HERE);
     }
 
     /** A client opens a watch stream. */
-    public FrameListener<V1.WatchFrame> watch(FrameStream<V1.WatchReply> stream) {
-        return new FirstFrameTimeout<>(watchHub.open(stream), stream, scheduler, counters);
+    public FrameListener<V1.WatchFrame> watch(FrameStream<V1.WatchReply> stream, Peer peer) {
+        return new FirstFrameTimeout<>(watchHub.open(stream, peer), stream, scheduler, counters);
+    }
+
+    /** What clients have not read, to be counted also by those who answer without a stream of this engine. */
+    public UnreadBytes unread() {
+        return unread;
     }
 
     /** A client was turned away by the transport, for there are as many as may be. */
@@ -177,6 +229,16 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     /** A client's stream was ended by the transport, for what came by it was no frame, or too large for one. */
     public void streamBroken() {
         counters.count(Counter.STREAMS_BROKEN);
+    }
+
+    /** A call was refused, for it did not show who calls. */
+    public void callRefused() {
+        counters.count(Counter.CALLS_UNAUTHENTICATED);
+    }
+
+    /** Somebody tried to log in with a wrong name or password, or too often. */
+    public void loginRefused() {
+        counters.count(Counter.LOGINS_REFUSED);
     }
 
     /** How many clients' and followers' streams are open for requests. */
@@ -192,7 +254,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 .setCluster(options.clusterName)
                 .setLeader(leader)
                 .setRole(leader.getHere() ? "leader" : leader.getEndpoint().isEmpty() ? "no leader known" : "follower")
-                .setTerm(duties.term())
+                .setTerm(ticker.term())
                 .setAppliedIndex(appliedIndex)
                 .setRevision(state.revision())
                 .setTime(state.timeMillis())
@@ -211,10 +273,35 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
             elements += state.elements().count(namespace);
         }
         Runtime jvm = Runtime.getRuntime();
+        ProcessUsage usage = ProcessUsage.now();
+        usage.cpuNanos().ifPresent(nanos -> status.putCounters("process_cpu_micros", nanos / 1000));
+        usage.contextSwitches().ifPresent(switches -> status.putCounters("process_context_switches", switches));
         return status.setElements(elements)
                 .putAllCounters(counters.all())
+                .putCounters("commits", requests.commits().count())
+                .putCounters("commit_micros", requests.commits().sumMicros())
+                .putCounters("watches_behind", watchHub.behindCount())
+                .putCounters("watch_revisions_behind", watchHub.revisionsBehind())
                 .putCounters("heap_bytes", jvm.totalMemory() - jvm.freeMemory())
                 .putCounters("heap_bytes_max", jvm.maxMemory());
+    }
+
+    /** What became of the requests that this node has put into the log. */
+    public RequestStatistics requests() {
+        return requests;
+    }
+
+    /** What keeps this node from serving clients now, for people; empty if nothing does. */
+    public Optional<String> problem() {
+        if (!catchUp.has(0)) {
+            return Optional.of("it has started and has not caught up with the other nodes yet");
+        }
+        if (controlHub.leader().getEndpoint().isEmpty()) {
+            return Optional.of("it knows no leader: too few nodes can reach each other, or they are electing one");
+        }
+        return machine.state().isRecovering()
+                ? Optional.of("the cluster has lost its memory, and waits for its clients to say what they hold")
+                : Optional.empty();
     }
 
     /** The state as it is here. */
@@ -226,20 +313,8 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
 
     @Override
     public void applied(long index, ByteString entry, ReplicatedLog.@Nullable Context context) {
-        Entry decoded;
-        try {
-            decoded = EntryCodec.decode(entry);
-        } catch (UnsupportedException e) {
-            throw new UnsupportedLevelException("entry " + index + " of the log is a newer version's: " + e.getMessage()
-                    + "; the software of this node supports feature levels up to " + options.levelMax
-                    + ": start the node with a newer version");
-        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-            throw new IllegalStateException(
-                    "this node's software can't read entry " + index + " of the log, which the leader's could: "
-                            + e.getMessage()
-                            + "; start this node with the version that the other nodes run",
-                    e);
-        }
+        // The leader has decoded the requests when they came. What it applies equals what the others decode.
+        Entry decoded = context instanceof Proposer.Batch own ? own.entry() : decode(index, entry);
         Applied applied = machine.apply(decoded);
         appliedIndex = index;
         State state = machine.state();
@@ -247,6 +322,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         counters.add(Counter.REQUESTS_APPLIED, decoded.requests().size());
         observers.tell(
                 Observer.WATCHES, index, applied, () -> watchHub.applied(applied), () -> watchHub.restored(state));
+        controlHub.holdReplies();
         if (context instanceof Proposer.Batch batch) {
             observers.tell(
                     Observer.ANSWERS,
@@ -257,6 +333,11 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         }
         observers.tell(
                 Observer.PUSHES, index, applied, () -> controlHub.applied(applied), () -> controlHub.restored(state));
+        controlHub.sendReplies();
+        if (context instanceof Proposer.Batch batch) {
+            Runnable count = () -> requests.applied(decoded.requests(), applied, batch.ageNanos());
+            observers.tell(Observer.STATISTICS, index, applied, count, () -> {}); // what was not counted stays so
+        }
         QueueLog steps = queueLog;
         if (steps != null) {
             observers.tell(
@@ -273,27 +354,64 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                         counters.count(Counter.QUEUE_LOG_LEFT_OUT);
                     });
         }
+        AuditTrail trail = auditTrail;
+        if (trail != null) {
+            observers.tell(
+                    Observer.AUDIT,
+                    index,
+                    applied,
+                    () -> {
+                        if (!trail.applied(decoded, applied)) {
+                            counters.count(Counter.AUDIT_LEFT_OUT);
+                        }
+                    },
+                    () -> {
+                        trail.leaveOut(applied.actors().size());
+                        counters.count(Counter.AUDIT_LEFT_OUT);
+                    });
+        }
+        AccessMemory access = accessGate.memory();
+        if (access != null && !applied.accessChanges().isEmpty()) {
+            Runnable tell = () -> access.changed(state.access());
+            observers.tell(Observer.ACCESS, index, applied, tell, tell);
+        }
         tellOfState(index, applied, state);
+    }
+
+    private Entry decode(long index, ByteString entry) {
+        try {
+            return EntryCodec.decode(entry);
+        } catch (UnsupportedException e) {
+            throw new UnsupportedLevelException("entry " + index + " of the log is a newer version's: " + e.getMessage()
+                    + "; the software of this node supports feature levels up to " + options.levelMax
+                    + ": start the node with a newer version");
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            throw new IllegalStateException(
+                    "this node's software can't read entry " + index + " of the log, which the leader's could: "
+                            + e.getMessage()
+                            + "; start this node with the version that the other nodes run",
+                    e);
+        }
     }
 
     /** Tells those who need to know only what the state is now. */
     private void tellOfState(long index, Applied applied, State state) {
         Runnable reads = () -> catchUp.applied(state);
-        Runnable deadlines = () -> duties.applied(state.nextDeadlineMillis());
+        Runnable deadlines = () -> ticker.applied(state.nextDeadlineMillis());
         observers.tell(Observer.READS, index, applied, reads, reads);
         observers.tell(Observer.DEADLINES, index, applied, deadlines, deadlines);
-        observers.tell(Observer.LEADERSHIP, index, applied, leadership::applied, leadership::applied);
+        observers.tell(Observer.LEADERSHIP, index, applied, activation::applied, activation::applied);
     }
 
     @Override
     public void leading(long term, ReplicatedLog.@Nullable Reforming reforming) {
         link.leaderIs(null);
-        leadership.begin(term, reforming);
+        activation.begin(term, reforming);
     }
 
     @Override
     public boolean isServing() {
-        return leadership.isServing();
+        return activation.isServing();
     }
 
     /** Everybody may come, in that term. */
@@ -301,8 +419,9 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         State state = machine.state();
         catchUp.done(); // a leader has applied all earlier entries
         // The time of a new cluster begins with 1: 0 stands for none.
-        duties.start(term, Math.max(1, state.timeMillis()), state.nextDeadlineMillis());
-        levels.start(term);
+        ticker.start(term, Math.max(1, state.timeMillis()), state.nextDeadlineMillis());
+        levelCoordinator.start(term);
+        accessBeginner.start(term);
         memory.start(term);
         controlHub.leaderIs(V1.Leader.newBuilder()
                 .setEndpoint(options.endpoint)
@@ -312,10 +431,11 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
 
     @Override
     public void following(@Nullable String leader) {
-        leadership.end();
-        levels.stop();
+        activation.end();
+        levelCoordinator.stop();
+        accessBeginner.stop();
         memory.stop();
-        duties.stop();
+        ticker.stop();
         link.leaderIs(leader);
         controlHub.leaderIs(
                 V1.Leader.newBuilder().setEndpoint(leader == null ? "" : leader).build());
@@ -339,8 +459,12 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         observers.recover(Observer.WATCHES, index, () -> watchHub.restored(state));
         observers.recover(Observer.PUSHES, index, () -> controlHub.restored(state));
         observers.recover(Observer.READS, index, () -> catchUp.applied(state));
-        observers.recover(Observer.DEADLINES, index, () -> duties.applied(state.nextDeadlineMillis()));
-        observers.recover(Observer.LEADERSHIP, index, leadership::applied);
+        observers.recover(Observer.DEADLINES, index, () -> ticker.applied(state.nextDeadlineMillis()));
+        observers.recover(Observer.LEADERSHIP, index, activation::applied);
+        AccessMemory access = accessGate.memory();
+        if (access != null && state.access().isOn()) {
+            observers.recover(Observer.ACCESS, index, () -> access.changed(state.access()));
+        }
     }
 
     /** Stops; what is under way is not answered any more. */
@@ -348,10 +472,11 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     public void close() {
         catchUp.close();
         log.close();
-        leadership.end();
-        levels.stop();
+        activation.end();
+        levelCoordinator.stop();
+        accessBeginner.stop();
         memory.stop();
-        duties.stop();
+        ticker.stop();
         link.leaderIs(null);
     }
 }

@@ -24,7 +24,7 @@ final class FirstFrameTimeout<T> implements FrameListener<T> {
         this.timer = scheduler.schedule(MILLIS, () -> {
             counters.count(Counter.CONNECTIONS_CUT_OFF);
             stream.fail(new StreamFailure(
-                    StreamFailure.Kind.PROTOCOL, "the client has said nothing for " + MILLIS + " ms"));
+                    StreamFailure.Kind.PROTOCOL, "the client has sent nothing for " + MILLIS + " ms"));
         });
     }
 

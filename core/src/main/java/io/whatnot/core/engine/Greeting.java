@@ -2,15 +2,20 @@ package io.whatnot.core.engine;
 
 import io.whatnot.core.engine.Counters.Counter;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.state.State;
+import io.whatnot.core.state.access.Access;
+import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.FrameStream;
+import io.whatnot.core.wire.Peer;
 import io.whatnot.core.wire.StreamFailure;
+import org.jspecify.annotations.Nullable;
 
 /** The rule about the first frame of a stream: it says hello, and to the right cluster. */
-final class Greeting {
+public final class Greeting {
     private Greeting() {}
 
     /** Whether the stream may go on; else it is ended, and the client told why. */
-    static boolean accept(
+    public static boolean accept(
             boolean present, V1.Hello hello, String clusterName, FrameStream<?> stream, Counters counters) {
         if (present && (hello.getCluster().isEmpty() || hello.getCluster().equals(clusterName))) {
             return true;
@@ -20,9 +25,29 @@ final class Greeting {
                 present
                         ? new StreamFailure(
                                 StreamFailure.Kind.REFUSED,
-                                "this node is of cluster \"" + clusterName + "\", and the client wants \""
+                                "this node belongs to cluster \"" + clusterName + "\", but the client expects \""
                                         + hello.getCluster() + "\"")
                         : new StreamFailure(StreamFailure.Kind.PROTOCOL, "the first frame has no hello"));
         return false;
+    }
+
+    /**
+     * Why a stream is to end whose client has shown what does not count any more; null if it counts. The client can open another with a
+     * new token.
+     */
+    public static @Nullable StreamFailure expiry(Peer peer, Scheduler clock, State state) {
+        if (peer.passwordSince() != 0) {
+            Access.Account account = state.access().account(peer.user());
+            if (account == null || account.since() != peer.passwordSince()) {
+                return new StreamFailure(
+                        StreamFailure.Kind.UNREACHABLE,
+                        "user " + peer.user() + " was removed or has another password now; log in again");
+            }
+        }
+        return peer.untilNanos() == Peer.FOR_GOOD || clock.nanoTime() - peer.untilNanos() < 0
+                ? null
+                : new StreamFailure(
+                        StreamFailure.Kind.UNREACHABLE,
+                        "the token of user " + peer.user() + " has expired; connect with a new one");
     }
 }

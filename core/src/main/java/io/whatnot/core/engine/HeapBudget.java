@@ -33,13 +33,18 @@ public record HeapBudget(long heapBytes) {
     }
 
     /** The most bytes of events that are kept for watches. */
-    long historyBytes() {
+    public long historyBytes() {
         return Math.min(HISTORY_BYTES_MAX, heapBytes / 8);
     }
 
     /** The most bytes of requests that wait to be put into the log. */
-    long waitingBytes() {
+    public long waitingBytes() {
         return Math.min(WAITING_BYTES_MAX, heapBytes / 32);
+    }
+
+    /** The most bytes that all clients together may leave unread. */
+    public long unreadBytes() {
+        return heapBytes / 16;
     }
 
     /** What the state gets in any case. If that is all it gets, the heap is too small for what else is set. */

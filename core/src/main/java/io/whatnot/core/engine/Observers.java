@@ -27,7 +27,10 @@ final class Observers {
         WATCHES,
         ANSWERS,
         PUSHES,
+        STATISTICS,
         QUEUE_LOG,
+        AUDIT,
+        ACCESS,
         READS,
         DEADLINES,
         LEADERSHIP

@@ -13,8 +13,6 @@ import io.whatnot.core.state.Applied;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -32,37 +30,30 @@ public final class QueueLog {
     /** The most entries that wait to be told. */
     static final int ENTRIES_MAX = 1_000;
 
-    private final Executor executor;
     private final Consumer<String> lines;
-    private final AtomicInteger pending = new AtomicInteger();
-    private final AtomicLong leftOut = new AtomicLong();
+    private final Backlog backlog;
 
     /**
      * @param executor where lines are made; runs one thing after the other
      * @param lines where they go
      */
     public QueueLog(Executor executor, Consumer<String> lines) {
-        this.executor = executor;
         this.lines = lines;
+        this.backlog = new Backlog(
+                executor,
+                ENTRIES_MAX,
+                missing -> lines.accept(
+                        "here " + missing + " entries were left out: there were more than could be written"));
     }
 
     /** An entry was applied. Never waits; false if too many entries wait to be told, and this one is left out. */
     boolean applied(long index, Entry entry, Applied applied) {
-        if (!isAboutQueues(entry, applied)) {
-            return true;
-        }
-        if (pending.incrementAndGet() > ENTRIES_MAX) {
-            pending.decrementAndGet();
-            leftOut.incrementAndGet();
-            return false;
-        }
-        executor.execute(() -> tell(index, entry, applied));
-        return true;
+        return !isAboutQueues(entry, applied) || backlog.add(1, () -> tell(index, entry, applied));
     }
 
     /** An entry could not be told. How many these were is said where they are missing. */
     void leaveOut() {
-        leftOut.incrementAndGet();
+        backlog.leaveOut(1);
     }
 
     private static boolean isAboutQueues(Entry entry, Applied applied) {
@@ -78,17 +69,8 @@ public final class QueueLog {
     }
 
     private void tell(long index, Entry entry, Applied applied) {
-        try {
-            long missing = leftOut.getAndSet(0);
-            if (missing > 0) {
-                lines.accept("here " + missing + " entries were left out: there were more than could be written");
-            }
-            String where =
-                    "entry " + index + " revision " + applied.revision() + " time " + applied.timeMillis() + ": ";
-            steps(entry, applied).forEach(step -> lines.accept(where + step));
-        } finally {
-            pending.decrementAndGet();
-        }
+        String where = "entry " + index + " revision " + applied.revision() + " time " + applied.timeMillis() + ": ";
+        steps(entry, applied).forEach(step -> lines.accept(where + step));
     }
 
     /** First what ended by itself, then what was asked for, then what came of both. */

@@ -8,6 +8,7 @@ import io.whatnot.core.protocol.EntryCodec;
 import io.whatnot.core.protocol.RequestCodec;
 import io.whatnot.core.state.State;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,10 +31,10 @@ public interface ReplicatedLog extends AutoCloseable {
     void append(long term, byte[] entry, Context context);
 
     /**
-     * Finds out, by asking a majority, how far the log was when this was called, and tells {@code reader} once this node
+     * Finds out, by asking a majority, how far the log was when this was called, and tells {@code callback} once this node
      * has applied as much. Works on any node that knows the leader.
      */
-    void readIndex(Reader reader);
+    void readIndex(ReadIndexCallback callback);
 
     /** Whether there is room for more; where there isn't, nothing but what makes room is to be appended. */
     boolean hasRoom();
@@ -85,6 +86,13 @@ public interface ReplicatedLog extends AutoCloseable {
             REPLACE,
             /** It leads. */
             TRANSFER
+        }
+
+        /** As operators write it, for example {@code replace n1 127.0.0.1:7401}. */
+        @Override
+        public String toString() {
+            return action.name().toLowerCase(Locale.ROOT).replace('_', '-') + " " + member
+                    + (other.isEmpty() ? "" : " " + other);
         }
     }
 
@@ -154,12 +162,12 @@ public interface ReplicatedLog extends AutoCloseable {
         /** Of a node that does not say. */
         public static final Memory UNKNOWN = new Memory(0, 0, 0);
 
-        boolean isKnown() {
+        public boolean isKnown() {
             return heapBytes != 0;
         }
 
         /** How many bytes of state fit into the heap. */
-        long stateBytesMax() {
+        public long stateBytesMax() {
             return isKnown() ? new HeapBudget(heapBytes).stateBytes(logBytes) : Long.MAX_VALUE;
         }
     }
@@ -190,12 +198,12 @@ public interface ReplicatedLog extends AutoCloseable {
         void failed();
     }
 
-    /** Who asked for a read index. */
-    interface Reader {
-        /** Everything that was committed when it was asked for has been applied here. */
+    /** Receives the result of {@link #readIndex}. */
+    interface ReadIndexCallback {
+        /** This node has applied every entry that was committed when the read index was requested. */
         void caughtUp();
 
-        /** It could not be found out. */
+        /** The read index could not be determined. */
         void failed(String why);
     }
 

@@ -1,8 +1,12 @@
 package io.whatnot.core.model;
 
 import io.whatnot.core.model.PathException.Rule;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The name of an element in its namespace: {@code /} or {@code /a/b/c}. At most 50 sections (see {@link SubPath}) and
@@ -16,73 +20,98 @@ public final class AbsolutePath implements Comparable<AbsolutePath> {
     /** The longest path, in bytes of UTF-8. */
     public static final int BYTES_MAX = 4096;
     /** The root of every namespace, which always exists. */
-    public static final AbsolutePath ROOT = new AbsolutePath("/", List.of());
+    public static final AbsolutePath ROOT = new AbsolutePath(new String[0], 0, "/");
 
-    private final String text;
-    private final List<String> sections;
+    /** Shared with paths above and below this one, and never changed: the first {@code depth} are this path's. */
+    private final String[] sections;
 
-    private AbsolutePath(String text, List<String> sections) {
-        this.text = text;
+    private final int depth;
+    /** Made when it is first asked for. Threads may race to do so: all of them make the same text. */
+    private @Nullable String text;
+
+    private AbsolutePath(String[] sections, int depth, @Nullable String text) {
         this.sections = sections;
+        this.depth = depth;
+        this.text = text;
     }
 
     /** Reads {@code /a/b/c}.
      *
      * @throws PathException if a rule is broken */
     public static AbsolutePath parse(String text) {
+        Objects.requireNonNull(text, "path must not be null");
         if (!text.startsWith("/")) {
             throw new PathException(Rule.ABSOLUTE_STARTS_WITH_SLASH, text, 0);
         }
-        return text.length() == 1 ? ROOT : new AbsolutePath(text, List.copyOf(Sections.split(text, 1)));
-    }
-
-    private static AbsolutePath ofChecked(List<String> sections) {
-        return sections.isEmpty() ? ROOT : new AbsolutePath("/" + String.join("/", sections), sections);
+        if (text.length() == 1) {
+            return ROOT;
+        }
+        String[] sections = Sections.split(text, 1);
+        return new AbsolutePath(sections, sections.length, text);
     }
 
     /** The sections from the root down; empty for the root. */
     public List<String> sections() {
-        return sections;
+        return Collections.unmodifiableList(Arrays.asList(sections).subList(0, depth));
+    }
+
+    /** One of the sections, from 0 for the one below the root. Costs nothing, unlike {@link #sections}. */
+    public String section(int index) {
+        return sections[index];
     }
 
     /** How many sections; 0 for the root. */
     public int depth() {
-        return sections.size();
+        return depth;
+    }
+
+    /** How many characters the path has as it is written. */
+    public int length() {
+        int length = Math.max(1, depth);
+        for (int i = 0; i < depth; i++) {
+            length += sections[i].length();
+        }
+        return length;
     }
 
     /** Whether this is {@link #ROOT}. */
     public boolean isRoot() {
-        return sections.isEmpty();
+        return depth == 0;
     }
 
     /** The last section, or the empty text for the root. */
     public String name() {
-        return sections.isEmpty() ? "" : sections.get(sections.size() - 1);
+        return isRoot() ? "" : sections[depth - 1];
     }
 
     /** The element above; nothing above the root. */
     public Optional<AbsolutePath> parent() {
-        return isRoot() ? Optional.empty() : Optional.of(ancestor(depth() - 1));
+        return isRoot() ? Optional.empty() : Optional.of(ancestor(depth - 1));
     }
 
     /** The first {@code depth} sections of this path.
      *
      * @throws IndexOutOfBoundsException if this path has fewer */
     public AbsolutePath ancestor(int depth) {
-        return depth == depth() ? this : ofChecked(sections.subList(0, depth));
+        if (depth < 0 || depth > this.depth) {
+            throw new IndexOutOfBoundsException(this + " has " + this.depth + " sections, not " + depth);
+        }
+        if (depth == this.depth) {
+            return this;
+        }
+        return depth == 0 ? ROOT : new AbsolutePath(sections, depth, null);
     }
 
     /** The child of that name.
      *
      * @throws PathException if the whole breaks a rule of depth or length */
     public AbsolutePath resolve(SubPath child) {
-        String whole = isRoot() ? "/" + child : text + "/" + child;
-        if (whole.length() > BYTES_MAX / 3 || depth() == DEPTH_MAX) {
-            return parse(whole);
+        if (depth == DEPTH_MAX || length() + 1 + child.name().length() > BYTES_MAX / 3) {
+            return parse(isRoot() ? "/" + child : this + "/" + child);
         }
-        String[] longer = sections.toArray(new String[depth() + 1]);
-        longer[depth()] = child.name();
-        return new AbsolutePath(whole, List.of(longer));
+        String[] longer = Arrays.copyOf(sections, depth + 1);
+        longer[depth] = child.name();
+        return new AbsolutePath(longer, depth + 1, null);
     }
 
     /** The element that many sections below.
@@ -92,7 +121,7 @@ public final class AbsolutePath implements Comparable<AbsolutePath> {
         if (below.sections().isEmpty()) {
             return this;
         }
-        return parse(isRoot() ? "/" + below : text + "/" + below);
+        return parse(isRoot() ? "/" + below : this + "/" + below);
     }
 
     /** The way from here down to {@code below}; {@link RelativePath#SELF} if they are the same.
@@ -100,34 +129,66 @@ public final class AbsolutePath implements Comparable<AbsolutePath> {
      * @throws PathException if {@code below} is not at or below this path */
     public RelativePath relativize(AbsolutePath below) {
         if (!below.startsWith(this)) {
-            throw new PathException(Rule.NOT_BELOW, below.text, 0);
+            throw new PathException(Rule.NOT_BELOW, below.toString(), 0);
         }
-        return RelativePath.ofChecked(below.sections.subList(depth(), below.depth()));
+        return RelativePath.ofChecked(below.sections().subList(depth, below.depth));
     }
 
     /** Whether this path is {@code other} or below it. */
     public boolean startsWith(AbsolutePath other) {
-        return depth() >= other.depth() && sections.subList(0, other.depth()).equals(other.sections);
+        return depth >= other.depth && hasSameSections(other, other.depth);
+    }
+
+    /** Begins with the last, for paths next to each other differ there. */
+    private boolean hasSameSections(AbsolutePath other, int count) {
+        if (sections != other.sections) {
+            for (int i = count - 1; i >= 0; i--) {
+                if (!sections[i].equals(other.sections[i])) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     @Override
     public int compareTo(AbsolutePath other) {
-        return Sections.compare(sections, other.sections);
+        int common = Math.min(depth, other.depth);
+        for (int i = 0; i < common; i++) {
+            int order = Sections.compare(sections[i], other.sections[i]);
+            if (order != 0) {
+                return order;
+            }
+        }
+        return Integer.compare(depth, other.depth);
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof AbsolutePath path && path.text.equals(text);
+        return other instanceof AbsolutePath path && path.depth == depth && hasSameSections(path, depth);
     }
 
     @Override
     public int hashCode() {
-        return text.hashCode();
+        int hash = 1;
+        for (int i = 0; i < depth; i++) {
+            hash = 31 * hash + sections[i].hashCode();
+        }
+        return hash;
     }
 
     /** The path as it is written, {@code /a/b/c}. */
     @Override
     public String toString() {
-        return text;
+        String known = text;
+        if (known == null) {
+            StringBuilder built = new StringBuilder(length());
+            for (int i = 0; i < depth; i++) {
+                built.append('/').append(sections[i]);
+            }
+            known = built.toString();
+            text = known;
+        }
+        return known;
     }
 }

@@ -58,6 +58,13 @@ public sealed interface AdminCommand extends Command {
                 throw new IllegalArgumentException("settings " + settings + " name one twice");
             }
         }
+
+        @Override
+        public int minLevel() {
+            boolean isOfRates =
+                    settings.stream().anyMatch(setting -> FeatureLevel.RATE_SETTINGS.contains(setting.name()));
+            return isOfRates ? FeatureLevel.RATE_LIMITS : FeatureLevel.FIRST;
+        }
     }
 
     /**
@@ -71,6 +78,11 @@ public sealed interface AdminCommand extends Command {
     record SwitchDeadlockBreak(String namespace, boolean on) implements AdminCommand {
         public SwitchDeadlockBreak {
             Rules.namespace(namespace);
+        }
+
+        @Override
+        public int minLevel() {
+            return FeatureLevel.NAMESPACE_SETTINGS;
         }
     }
 

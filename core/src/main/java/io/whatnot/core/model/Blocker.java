@@ -9,7 +9,8 @@ package io.whatnot.core.model;
  * @param holder whose it is
  * @param owner the owner label inside its session; empty for an owner of its own
  * @param label what its holder wrote on it
- * @param sinceMillis cluster time of the grant, or since when it waits
+ * @param sinceMillis cluster time of the grant, or since when it waits. Cluster time is not the time of day: it tells how long ago that was
+ *     beside another cluster time, such as that of {@link WatchEvent#timeMillis}
  * @param remainingMillis until its deadline, or its session's, unless that is moved; of a waiting request, until it
  *     gives up
  */

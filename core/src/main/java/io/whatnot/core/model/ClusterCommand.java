@@ -1,10 +1,17 @@
 package io.whatnot.core.model;
 
+import java.util.List;
+
 /**
  * Commands of the nodes themselves, about the cluster. A node puts them into the log when it leads; from a connection
  * nobody takes them, whoever is at its other end. They belong to no session.
  */
 public sealed interface ClusterCommand extends Command {
+    @Override
+    default boolean needsSession() {
+        return false;
+    }
+
     /** The longest name of a voter, in characters. */
     int VOTER_MAX = 255;
 
@@ -39,6 +46,28 @@ public sealed interface ClusterCommand extends Command {
             }
             Rules.between("incarnation", incarnation, 1, Long.MAX_VALUE);
             Rules.between("term", term, 1, Long.MAX_VALUE);
+        }
+    }
+
+    /**
+     * Access control begins: from now on a client may do only what its user's roles allow. Has no effect where it has begun. The
+     * cluster's first leader puts it into the log, and a leader after the memory of all was lost.
+     *
+     * @param roles the roles there are at first
+     * @param users the users there are at first; at least one of them is an administrator
+     * @param tokenKey what tokens for passwords are signed with: 32 random bytes
+     */
+    record BeginAccess(List<Role> roles, List<User> users, TokenKey tokenKey) implements ClusterCommand {
+        public BeginAccess {
+            roles = List.copyOf(roles);
+            users = List.copyOf(users);
+            Rules.between("number of roles", roles.size(), 1, AccessCommand.ROLES_MAX);
+            Rules.between("number of users", users.size(), 1, AccessCommand.USERS_MAX);
+        }
+
+        @Override
+        public int minLevel() {
+            return FeatureLevel.ACCESS;
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.whatnot.core.model;
 
+import java.util.Objects;
+
 /**
  * Commands about elements. Each is checked, as an instantaneous EXCLUSIVE request, against the locks that other owners
  * hold: LOCKED on conflict. One that names a lease (not 0) needs that lease, of its own session, to be held and to
@@ -82,10 +84,16 @@ public sealed interface ElementCommand extends Command {
             implements ElementCommand {
         public Put {
             Rules.namespace(namespace);
+            Objects.requireNonNull(value, "value must not be null; register() makes an element without a value");
             Rules.notNegative("lease", lease);
             if (ttlMillis != 0) {
                 Rules.between("ttl in milliseconds", ttlMillis, LeaseCommand.TTL_MILLIS_MIN, TTL_MILLIS_MAX);
             }
+        }
+
+        @Override
+        public int minLevel() {
+            return condition.ifPresent() ? FeatureLevel.IF_PRESENT : FeatureLevel.FIRST;
         }
     }
 

@@ -8,134 +8,150 @@ public enum ErrorCode {
     INVALID_PATH(
             1,
             Retry.NEVER,
-            "A path breaks a rule; the message names rule, path and position.",
-            "Mend the path; nothing repairs it silently."),
+            "The path breaks a rule; the message names the rule, the path and the position.",
+            "Correct the path."),
     INVALID_ARGUMENT(
             2,
             Retry.NEVER,
-            "An argument is out of its range or contradicts another.",
-            "Mend the argument; the message names its range."),
+            "An argument is out of range, or contradicts another argument.",
+            "Correct the argument; the message names the valid range."),
     NO_SUCH_NAMESPACE(
             3,
             Retry.NEVER,
-            "No namespace has that name, and it is not made by first use.",
-            "Create it, or mind the name."),
-    NAMESPACE_EXISTS(4, Retry.NEVER, "A namespace of that name exists already.", "Use it as it is, or drop it first."),
+            "The namespace does not exist, and this request does not create it.",
+            "Create the namespace, or correct its name."),
+    NAMESPACE_EXISTS(4, Retry.NEVER, "A namespace with this name exists already.", "Use it, or drop it first."),
     NO_SUCH_ELEMENT(
-            5, Retry.NEVER, "Nothing is registered at that path.", "Register it, or take its absence for the answer."),
+            5,
+            Retry.NEVER,
+            "No element is registered at this path.",
+            "Register the element first, or handle its absence."),
     ELEMENT_EXISTS(
             6,
             Retry.NEVER,
-            "Something is registered at that path, and the request wanted it absent.",
-            "Somebody was first; read what is there."),
+            "The request expects that the path has no element, but it has one.",
+            "Another client has registered it first; read the element."),
     HAS_CHILDREN(
             7,
             Retry.NEVER,
-            "The element has registered children, or may not have any.",
-            "Delete what is below first, or recursively; an element with a ttl or ephemeral has no children."),
+            "The element has children, or can't have any.",
+            "Delete the children first, or delete recursively. Ephemeral elements, and elements with"
+                    + " a ttl, can't have children."),
     LOCKED(
             8,
             Retry.NEVER,
-            "Another owner holds a lock there; bears the holders, since when and for how long.",
-            "Take the lock yourself, waiting for it, and write under it."),
+            "Another owner holds a lock there; the error lists the holders, and how long they have the lock.",
+            "Acquire the lock, and write while you hold it. If you hold it already, name the lease in"
+                    + " the request."),
     LOCK_TIMEOUT(
             9,
             Retry.NEVER,
-            "The lock was not granted in time; bears the position in line and who blocks.",
-            "Wait longer, or look at who blocks."),
+            "The cluster did not grant the lock in time; the error has the position in the queue, and"
+                    + " what blocks the request.",
+            "Wait longer, or find out why the holders keep the lock."),
     LEASE_LOST(
             10,
             Retry.NEVER,
-            "The lease or claim has ended; bears the cause.",
-            "Stop what the lease protected; acquire anew."),
+            "The lease or claim has ended; the error has the cause.",
+            "Stop the work that the lease protected, and acquire a new lease."),
     STALE_TOKEN(
             11,
             Retry.NEVER,
-            "The request names a lease that is not held, or that does not cover the path.",
-            "Stop: somebody else may hold the lock. Acquire anew."),
+            "The request names a lease that has ended, or that does not cover the path.",
+            "Stop the work: another client may hold the lock. Then acquire a new lease. To write"
+                    + " below the path of a lease, acquire it with prefix()."),
     STALE_REQUEST(
             12,
             Retry.NEVER,
-            "The request was answered and that answer acknowledged; it has no effect.",
-            "Nothing; the SDK never shows it."),
+            "The client has already received and acknowledged the answer to this request, so the copy"
+                    + " has no effect.",
+            "Nothing; the SDK handles this."),
     OWNER_BUSY(
             13,
             Retry.NEVER,
-            "The owner has a waiting request already, and would have to wait with this one too.",
-            "Ask for all targets in one request, or use another owner."),
+            "The owner already has a waiting request, and this one would have to wait too.",
+            "Lock all targets in one request, or use another owner."),
     DEADLOCK(
-            14, Retry.NEVER, "Waiting would close a cycle; bears the cycle.", "Release what you hold and begin again."),
-    TOO_MANY_WAITERS(
-            15,
+            14,
             Retry.NEVER,
-            "As many requests wait at that path as may.",
-            "Come later, or spread the work over more paths."),
-    POOL_EXISTS(16, Retry.NEVER, "A semaphore pool exists at that path.", "Use it, or replace it with purge."),
-    NO_SUCH_POOL(17, Retry.NEVER, "No semaphore pool serves that path.", "Create a pool first."),
+            "Clients would wait for each other's locks forever; the error lists them.",
+            "Release your locks, and start again."),
+    TOO_MANY_WAITERS(15, Retry.NEVER, "The queue at this path is full.", "Try again later, or use more paths."),
+    POOL_EXISTS(16, Retry.NEVER, "A semaphore pool exists at this path.", "Use it, or replace it with purge."),
+    NO_SUCH_POOL(17, Retry.NEVER, "No semaphore pool exists for this path.", "Create a pool first."),
     CLAIM_TOO_LARGE(
-            18, Retry.NEVER, "The claim asks for more slots than the pool has.", "Claim less, or resize the pool."),
+            18,
+            Retry.NEVER,
+            "The claim asks for more slots than the pool has.",
+            "Claim fewer slots, or resize the pool."),
     CONDITION_FAILED(
             19,
             Retry.NEVER,
-            "The element is not in the version the request asked for; bears the present one.",
-            "Read again and decide anew."),
+            "The element does not have the expected version; the error has the current one.",
+            "Read the element again, and repeat the change."),
     COMPACTED(
             20,
             Retry.NEVER,
-            "The node's history does not reach back to that revision; bears the oldest it has.",
-            "Start from the state as it is now; the SDK does, and says resynced."),
+            "The node no longer has the events after this revision; the error has the oldest revision"
+                    + " that it has.",
+            "Read the current state, and watch from there. The SDK does this, and calls resynced."),
     VIEW_EXPIRED(
             21,
             Retry.NEVER,
-            "The listing's revision is no longer kept; start the listing again.",
-            "Start the listing again; the SDK does where that is safe."),
+            "The node no longer has the revision of this listing.",
+            "Start the listing again. The SDK does this where it is safe."),
     SESSION_EXPIRED(
             22,
             Retry.NEVER,
-            "The session has ended, and with it everything it owned.",
-            "All its leases are lost. The SDK opens another session; acquire anew."),
+            "The session has ended, with all its locks and ephemeral elements.",
+            "Acquire the locks again. The SDK opens a new session."),
     UNAUTHENTICATED(
             23,
             Retry.NEVER,
-            "The caller has not shown who it is.",
-            "Attach to the session with its secret, or show credentials."),
-    PERMISSION_DENIED(24, Retry.NEVER, "No role of the caller allows this.", "Ask whoever administers the cluster."),
+            "The client has sent no valid credentials, or not the secret of the session.",
+            "Configure a certificate, a token or a password for the client."),
+    PERMISSION_DENIED(
+            24,
+            Retry.NEVER,
+            "The user has no permission for this request.",
+            "Ask an administrator of the cluster for the permission."),
     RATE_LIMITED(
             25,
             Retry.LATER,
-            "Too many requests for now; bears when to try again.",
-            "Wait as long as it says; the SDK does."),
+            "Too many requests; the error has the time to wait.",
+            "Wait for this time. The SDK does this."),
     RESOURCE_EXHAUSTED(
             26,
             Retry.NEVER,
-            "A limit of the state or of the node is reached; the message names it.",
-            "Free something, or have the setting that the message names raised."),
+            "A limit of the cluster or the node is reached; the message names it.",
+            "Delete or release something, or ask an operator to raise the limit."),
     RECOVERING(
             27,
             Retry.LATER,
-            "The cluster re-formed after losing its memory and waits for old leases to run out.",
-            "Wait; the SDK does."),
+            "The cluster has lost its memory, and waits until old leases have expired.",
+            "Wait. The SDK does this."),
     UNAVAILABLE(
             28,
             Retry.LATER,
-            "No leader can be reached now; the request may have been carried out, unless its answer says not_proposed.",
-            "Send it again under the same sequence, as the SDK does until the time-out. If the client is closed, open"
-                    + " another."),
+            "No leader can be reached; the request may have taken effect, unless the answer says not_proposed.",
+            "Send the request again with the same sequence. The SDK does this until the time-out. If"
+                    + " the client is closed, open a new one."),
     TIMEOUT(
             29,
             Retry.LATER,
-            "No answer came in time; the request may or may not have been carried out.",
-            "See the outcome: NOT_APPLIED is sure, UNKNOWN is settled in the background."),
+            "No answer came in time; the request may have taken effect.",
+            "Check the outcome: NOT_APPLIED means no effect. With UNKNOWN, read the current state"
+                    + " before you repeat the request."),
     UNSUPPORTED(
             30,
             Retry.NEVER,
-            "The cluster's feature level, or this build, does not have that yet.",
+            "The cluster's feature level, or the node's version, does not support this request.",
             "Upgrade all nodes, then raise the feature level: whatnot admin level."),
     INTERNAL(
             31,
             Retry.NEVER,
-            "A bug: the request was rolled back on every node; bears an id to look for in the logs.",
-            "Look for the id in the logs of the nodes, and report it.");
+            "The request failed because of a bug, and all nodes rolled it back; the error has an id.",
+            "Search the logs of the nodes for the id, and report the bug.");
 
     private enum Retry {
         NEVER,

@@ -35,8 +35,14 @@ public final class FeatureLevel {
     /** Settings of a namespace: whether deadlocks in it are cut. */
     public static final int NAMESPACE_SETTINGS = 8;
 
+    /** Access control: {@link AccessCommand}, and who a session's user is. */
+    public static final int ACCESS = 9;
+
+    /** Sessions are opened also when the state is full: whoever makes room needs one. */
+    public static final int SESSIONS_WHEN_FULL = 10;
+
     /** The newest that this software knows. */
-    public static final int NEWEST = NAMESPACE_SETTINGS;
+    public static final int NEWEST = SESSIONS_WHEN_FULL;
 
     /** The names of the settings that are there from {@link #RATE_LIMITS} on. */
     public static final Set<String> RATE_SETTINGS = Set.of(
@@ -50,41 +56,18 @@ public final class FeatureLevel {
 
     private FeatureLevel() {}
 
-    /** The level from which on a command may be carried out. */
-    public static int neededBy(Command command) {
-        if (command instanceof AdminCommand.ChangeSettings change
-                && change.settings().stream().anyMatch(setting -> RATE_SETTINGS.contains(setting.name()))) {
-            return RATE_LIMITS;
-        }
-        if (command instanceof PruneCommand) {
-            return PRUNING;
-        }
-        if (command instanceof AdminCommand.SwitchDeadlockBreak) {
-            return NAMESPACE_SETTINGS;
-        }
-        if (command instanceof Transaction) {
-            return TRANSACTIONS;
-        }
-        if (command instanceof PoolCommand
-                || (command instanceof LeaseCommand.Acquire acquire && acquire.isClaim())
-                || (command instanceof SessionCommand.Reclaim reclaim
-                        && reclaim.held().stream().anyMatch(held -> held.lease().isClaim()))) {
-            return SEMAPHORE_POOLS;
-        }
-        return command instanceof ElementCommand.Put put && put.condition().ifPresent() ? IF_PRESENT : FIRST;
-    }
-
     /**
-     * The same of a command that is in the log. Settings are told by name, so older software reads any change of them, and
-     * may have put it there: below the level of one it is answered as that does, there is none of that name.
+     * The level that a command in the log needs: {@link Command#minLevel()}, but for settings. Those are told by name, so
+     * older software reads any change of them, and may have put it there: below the level of one it is answered as that does,
+     * there is none of that name.
      */
     public static int neededInTheLog(Command command) {
-        return command instanceof AdminCommand.ChangeSettings ? FIRST : neededBy(command);
+        return command instanceof AdminCommand.ChangeSettings ? FIRST : command.minLevel();
     }
 
     /** Why a command can't be carried out by a cluster of a lower level than it needs, and what to do about it. */
     public static Result.Refused refusal(Command command, int level) {
-        int needed = neededBy(command);
+        int needed = command.minLevel();
         return new Result.Refused(
                 ErrorCode.UNSUPPORTED,
                 command.getClass().getSimpleName() + " as it was asked for needs feature level " + needed

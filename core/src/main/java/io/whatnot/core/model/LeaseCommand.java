@@ -30,12 +30,8 @@ public sealed interface LeaseCommand extends Command {
             Rules.namespace(namespace);
             targets = List.copyOf(targets);
             Rules.between("number of targets", targets.size(), 1, TARGETS_MAX);
-            if (targets.stream().map(Target::path).distinct().count() < targets.size()) {
-                throw new IllegalArgumentException("targets " + targets + " name a path twice; ask for the stronger");
-            }
-            if (targets.size() > 1 && targets.stream().anyMatch(Target::isClaim)) {
-                throw new IllegalArgumentException(
-                        "targets " + targets + " claim slots among others; ask for a claim by itself");
+            if (targets.size() > 1) {
+                checkTogether(targets);
             }
             if (ttlMillis != 0) {
                 Rules.between("lease ttl in milliseconds", ttlMillis, TTL_MILLIS_MIN, TTL_MILLIS_MAX);
@@ -44,9 +40,29 @@ public sealed interface LeaseCommand extends Command {
             Rules.text("label", label, LABEL_MAX);
         }
 
+        private static void checkTogether(List<Target> targets) {
+            if (targets.stream().map(Target::path).distinct().count() < targets.size()) {
+                throw new IllegalArgumentException("targets " + targets + " name a path twice; ask for the stronger");
+            }
+            if (targets.stream().anyMatch(Target::isClaim)) {
+                throw new IllegalArgumentException(
+                        "targets " + targets + " claim slots among others; ask for a claim by itself");
+            }
+        }
+
+        @Override
+        public int minLevel() {
+            return isClaim() ? FeatureLevel.SEMAPHORE_POOLS : FeatureLevel.FIRST;
+        }
+
         /** Whether it asks for slots of a pool. */
         public boolean isClaim() {
             return targets.get(0).isClaim();
+        }
+
+        @Override
+        public long heldForMillis() {
+            return ttlMillis;
         }
     }
 
@@ -64,6 +80,11 @@ public sealed interface LeaseCommand extends Command {
                 Rules.between("lease ttl in milliseconds", ttlMillis, TTL_MILLIS_MIN, TTL_MILLIS_MAX);
             }
         }
+
+        @Override
+        public long heldForMillis() {
+            return ttlMillis;
+        }
     }
 
     /**
@@ -74,6 +95,11 @@ public sealed interface LeaseCommand extends Command {
     record Release(long lease) implements LeaseCommand {
         public Release {
             Rules.between("lease", lease, 1, Long.MAX_VALUE);
+        }
+
+        @Override
+        public boolean isPriority() {
+            return true;
         }
     }
 
@@ -86,6 +112,11 @@ public sealed interface LeaseCommand extends Command {
     record Cancel(long request) implements LeaseCommand {
         public Cancel {
             Rules.between("request", request, 1, Long.MAX_VALUE);
+        }
+
+        @Override
+        public boolean isPriority() {
+            return true;
         }
     }
 }

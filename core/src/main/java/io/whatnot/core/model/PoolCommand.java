@@ -5,6 +5,11 @@ package io.whatnot.core.model;
  * that serves everything below on anything there, forbids them. Claims are made by {@link LeaseCommand.Acquire}.
  */
 public sealed interface PoolCommand extends Command {
+    @Override
+    default int minLevel() {
+        return FeatureLevel.SEMAPHORE_POOLS;
+    }
+
     /** The namespace it is about. */
     String namespace();
 

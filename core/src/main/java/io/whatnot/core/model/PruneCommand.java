@@ -5,6 +5,11 @@ package io.whatnot.core.model;
  * still has. From {@link FeatureLevel#PRUNING} on.
  */
 public sealed interface PruneCommand extends Command {
+    @Override
+    default int minLevel() {
+        return FeatureLevel.PRUNING;
+    }
+
     /** The shortest time after which elements may be pruned: a second. */
     long IDLE_AFTER_MILLIS_MIN = 1_000;
 

@@ -95,6 +95,34 @@ public sealed interface Query {
     }
 
     /**
+     * The sessions, in the order in which they were opened: {@link Result.Sessions}. Each page is of its own revision. For
+     * administrators.
+     *
+     * @param after the session that the last page ended with; 0 for the first
+     * @param limit the most sessions of the page, 1 to 1,000; long names make it shorter
+     */
+    record Sessions(long after, int limit) implements Query {
+        public Sessions {
+            Rules.notNegative("after", after);
+            Rules.between("limit", limit, 1, PAGE_MAX);
+        }
+    }
+
+    /**
+     * The pools of a namespace, in the order of paths, by their numbers: {@link Result.Pools}. Each page is of its own revision.
+     *
+     * @param namespace where
+     * @param after the path that the last page ended with; null for the first page
+     * @param limit the most pools of the page, 1 to 1,000; long paths make it shorter
+     */
+    record Pools(String namespace, @Nullable AbsolutePath after, int limit) implements Query {
+        public Pools {
+            Rules.namespace(namespace);
+            Rules.between("limit", limit, 1, PAGE_MAX);
+        }
+    }
+
+    /**
      * What a session holds and waits for, in all namespaces: {@link Result.SessionTrace}. INVALID_ARGUMENT if there is no such
      * session.
      *
@@ -126,4 +154,49 @@ public sealed interface Query {
 
     /** The settings of the cluster, and how much of each limit is used: {@link Result.Settings}. */
     record Settings() implements Query {}
+
+    /** Who asks, as the cluster sees him: {@link Result.Identity}. Everybody may. */
+    record WhoAmI() implements Query {}
+
+    /**
+     * The users, by name: {@link Result.Users}. For administrators.
+     *
+     * @param after the name that the last page ended with; empty for the first
+     * @param limit the most users of the page, 1 to 1,000
+     */
+    record Users(String after, int limit) implements Query {
+        public Users {
+            Rules.text("after", after, User.NAME_MAX);
+            Rules.between("limit", limit, 1, PAGE_MAX);
+        }
+    }
+
+    /**
+     * The roles, by name: {@link Result.Roles}. For administrators.
+     *
+     * @param after the name that the last page ended with; empty for the first
+     * @param limit the most roles of the page, 1 to 1,000; long paths make it shorter
+     */
+    record Roles(String after, int limit) implements Query {
+        public Roles {
+            Rules.text("after", after, Role.NAME_MAX);
+            Rules.between("limit", limit, 1, PAGE_MAX);
+        }
+    }
+
+    /**
+     * Whether a user may do something, and which permission decides: {@link Result.Decision}. For the user himself, and for administrators.
+     *
+     * @param user whom; empty for who asks
+     * @param right what
+     * @param namespace where
+     * @param path where in it
+     * @param below whether it is also about everything below, as with a lock of a prefix
+     */
+    record Explain(String user, Right right, String namespace, AbsolutePath path, boolean below) implements Query {
+        public Explain {
+            Rules.text("name of the user", user, User.NAME_MAX);
+            Rules.namespace(namespace);
+        }
+    }
 }

@@ -23,7 +23,7 @@ public final class RelativePath implements Comparable<RelativePath> {
         if (text.startsWith("/")) {
             throw new PathException(Rule.RELATIVE_STARTS_WITHOUT_SLASH, text, 0);
         }
-        return new RelativePath(List.copyOf(Sections.split(text, 0)));
+        return new RelativePath(List.of(Sections.split(text, 0)));
     }
 
     static RelativePath ofChecked(List<String> sections) {

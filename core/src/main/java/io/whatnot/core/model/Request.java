@@ -26,8 +26,8 @@ public record Request(long session, long sequence, long mark, List<Long> ended, 
         Rules.notNegative("mark", mark);
         Rules.text("owner", owner, OWNER_MAX);
         Rules.between("number of acknowledged ends", ended.size(), 0, ENDED_MAX);
-        ended = List.copyOf(ended);
-        boolean isOfNone = command.isOfNoSession();
+        ended = ended.isEmpty() ? List.of() : List.copyOf(ended);
+        boolean isOfNone = !command.needsSession();
         if (isOfNone != (session == 0)) {
             throw new IllegalArgumentException(
                     isOfNone

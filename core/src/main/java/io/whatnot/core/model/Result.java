@@ -266,11 +266,13 @@ public sealed interface Result {
      * The leases and waiting requests that have to do with a path.
      *
      * @param revision what the answer is true of
+     * @param timeMillis the cluster time then, to compare with {@link Blocker#sinceMillis}; 0 if a node of an older version answered
      * @param held leases, from the root down, then claims
      * @param waiting requests, in the order of their arrival
      * @param more whether there are others of either kind, for which there was no room
      */
-    record Locks(Revision revision, List<Blocker> held, List<Waiting> waiting, boolean more) implements Result {
+    record Locks(Revision revision, long timeMillis, List<Blocker> held, List<Waiting> waiting, boolean more)
+            implements Result {
         public Locks {
             held = List.copyOf(held);
             waiting = List.copyOf(waiting);
@@ -278,9 +280,36 @@ public sealed interface Result {
     }
 
     /**
+     * The sessions of the cluster, or a page of them.
+     *
+     * @param revision what the page is true of
+     * @param sessions in the order in which they were opened
+     * @param more whether there is another page
+     */
+    record Sessions(Revision revision, List<SessionView> sessions, boolean more) implements Result {
+        public Sessions {
+            sessions = List.copyOf(sessions);
+        }
+    }
+
+    /**
+     * A session by its numbers.
+     *
+     * @param session whose it is
+     * @param ttlMillis how long it lives without a heartbeat
+     * @param remainingMillis until it ends, unless a heartbeat comes before
+     * @param leases how many leases it holds, locks and claims
+     * @param waiting how many of its requests wait
+     * @param ephemerals how many elements end with it
+     */
+    record SessionView(
+            Actor session, long ttlMillis, long remainingMillis, long leases, long waiting, long ephemerals) {}
+
+    /**
      * What a session holds and waits for, or a page of it.
      *
      * @param revision what the page is true of
+     * @param timeMillis the cluster time then, to compare with {@link Blocker#sinceMillis}; 0 if a node of an older version answered
      * @param session whose it is
      * @param ttlMillis how long the session lives without a heartbeat
      * @param remainingMillis until it ends, unless a heartbeat comes before
@@ -288,7 +317,13 @@ public sealed interface Result {
      * @param more whether there is another page
      */
     record SessionTrace(
-            Revision revision, Actor session, long ttlMillis, long remainingMillis, List<Traced> requests, boolean more)
+            Revision revision,
+            long timeMillis,
+            Actor session,
+            long ttlMillis,
+            long remainingMillis,
+            List<Traced> requests,
+            boolean more)
             implements Result {
         public SessionTrace {
             requests = List.copyOf(requests);
@@ -355,6 +390,19 @@ public sealed interface Result {
     }
 
     /**
+     * The pools of a namespace, or a page of them.
+     *
+     * @param revision what the page is true of
+     * @param pools in the order of paths
+     * @param more whether there is another page
+     */
+    record Pools(Revision revision, List<PoolView> pools, boolean more) implements Result {
+        public Pools {
+            pools = List.copyOf(pools);
+        }
+    }
+
+    /**
      * A pool by its numbers.
      *
      * @param path where it is
@@ -402,4 +450,74 @@ public sealed interface Result {
      *     is not known
      */
     record SettingView(String name, long value, long min, long max, OptionalLong used) {}
+
+    /**
+     * Who asks.
+     *
+     * @param revision what the answer is true of
+     * @param accessControl whether the cluster has access control; without it everybody may do everything
+     * @param user the user; empty if he has not shown who he is
+     * @param roles his roles, by name
+     * @param administrator whether he may administer the cluster
+     */
+    record Identity(Revision revision, boolean accessControl, String user, List<String> roles, boolean administrator)
+            implements Result {
+        public Identity {
+            roles = List.copyOf(roles);
+        }
+    }
+
+    /**
+     * The users of the cluster, or a page of them.
+     *
+     * @param revision what the page is true of
+     * @param users by name
+     * @param more whether there is another page
+     */
+    record Users(Revision revision, List<UserView> users, boolean more) implements Result {
+        public Users {
+            users = List.copyOf(users);
+        }
+    }
+
+    /**
+     * A user.
+     *
+     * @param name the name
+     * @param roles the names of the roles
+     * @param hasPassword whether the user can log in by a password
+     * @param administrator whether the user may administer the cluster
+     */
+    record UserView(String name, List<String> roles, boolean hasPassword, boolean administrator) {
+        public UserView {
+            roles = List.copyOf(roles);
+        }
+    }
+
+    /**
+     * The roles of the cluster, or a page of them.
+     *
+     * @param revision what the page is true of
+     * @param roles by name
+     * @param more whether there is another page
+     */
+    record Roles(Revision revision, List<Role> roles, boolean more) implements Result {
+        public Roles {
+            roles = List.copyOf(roles);
+        }
+    }
+
+    /**
+     * Whether a user may do something.
+     *
+     * @param revision what the answer is true of
+     * @param allowed whether he may
+     * @param role the role whose permission decides; empty if no permission speaks of it, and where there is no access control
+     * @param permission that permission, or null
+     */
+    record Decision(
+            Revision revision,
+            boolean allowed,
+            String role,
+            @Nullable Permission permission) implements Result {}
 }

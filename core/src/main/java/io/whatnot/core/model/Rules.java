@@ -59,8 +59,10 @@ final class Rules {
             throw new IllegalArgumentException(
                     what + " has " + value.length() + " characters, but may have at most " + charsMax);
         }
-        if (value.chars().anyMatch(Character::isISOControl)) {
-            throw new IllegalArgumentException(what + " has a control character; leave it out");
+        for (int i = 0; i < value.length(); i++) {
+            if (Character.isISOControl(value.charAt(i))) {
+                throw new IllegalArgumentException(what + " has a control character; leave it out");
+            }
         }
         return value;
     }

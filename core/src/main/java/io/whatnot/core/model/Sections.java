@@ -1,7 +1,7 @@
 package io.whatnot.core.model;
 
 import io.whatnot.core.model.PathException.Rule;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** The rules of sections, in one place for all kinds of path, and the order in which they sort. */
@@ -12,23 +12,27 @@ final class Sections {
      * Splits {@code text} from {@code start} at slashes and checks every section, the depth and the length of the
      * whole.
      */
-    static List<String> split(String text, int start) {
-        List<String> sections = new ArrayList<>();
+    static String[] split(String text, int start) {
+        String[] sections = new String[4];
+        int count = 0;
         int bytes = start;
         for (int begin = start; begin <= text.length(); ) {
             int end = text.indexOf('/', begin);
             end = end < 0 ? text.length() : end;
-            if (sections.size() == AbsolutePath.DEPTH_MAX) {
+            if (count == AbsolutePath.DEPTH_MAX) {
                 throw new PathException(Rule.DEPTH, text, begin);
             }
             bytes += check(text, begin, end) + 1;
             if (bytes - 1 > AbsolutePath.BYTES_MAX) {
                 throw new PathException(Rule.LENGTH, text, begin);
             }
-            sections.add(text.substring(begin, end));
+            if (count == sections.length) {
+                sections = Arrays.copyOf(sections, 2 * count);
+            }
+            sections[count++] = text.substring(begin, end);
             begin = end + 1;
         }
-        return sections;
+        return count == sections.length ? sections : Arrays.copyOf(sections, count);
     }
 
     /** Checks one section, {@code text[begin, end)}, and tells its length in bytes of UTF-8. */
@@ -42,6 +46,10 @@ final class Sections {
         int bytes = 0;
         for (int i = begin; i < end; i++) {
             char c = text.charAt(i);
+            if (c >= ' ' && c < 0x7f && bytes < SubPath.BYTES_MAX) {
+                bytes += 1;
+                continue; // nearly always
+            }
             if (c < 0x80) {
                 bytes += 1;
             } else if (c < 0x800) {
@@ -65,7 +73,11 @@ final class Sections {
     }
 
     /** Orders sections by code point, which is the order of their UTF-8 bytes, so that all languages sort alike. */
+    @SuppressWarnings("ReferenceEquality") // only to save the walk: the same text is equal to itself
     static int compare(String a, String b) {
+        if (a == b) {
+            return 0;
+        }
         int common = Math.min(a.length(), b.length());
         for (int i = 0; i < common; i++) {
             char x = a.charAt(i);

@@ -11,17 +11,54 @@ public sealed interface SessionCommand extends Command {
     /** The longest name a client may give itself, in characters. */
     int NAME_MAX = 128;
 
+    /** Of a command that begins a session, or takes one up again: whose it is; empty if that is not known. */
+    default String user() {
+        return "";
+    }
+
+    /** The same command of another user, if it has one. */
+    default SessionCommand of(String user) {
+        return this;
+    }
+
     /**
      * Opens a session, or answers with the one that was opened with the same secret. The only command that needs none.
      *
      * @param secret random, of the client's making
      * @param ttlMillis how long the session outlives its last heartbeat
      * @param name what the client calls itself; shown to others
+     * @param user the user whose session it is, as the node has found out that the client is connected to; empty if it has shown nothing
      */
-    record Open(Secret secret, long ttlMillis, String name) implements SessionCommand {
+    record Open(Secret secret, long ttlMillis, String name, String user) implements SessionCommand {
         public Open {
             Rules.between("session ttl in milliseconds", ttlMillis, TTL_MILLIS_MIN, TTL_MILLIS_MAX);
             Rules.text("client name", name, NAME_MAX);
+            Rules.text("user", user, User.NAME_MAX);
+        }
+
+        /** By a client that has shown nothing of who it is. */
+        public Open(Secret secret, long ttlMillis, String name) {
+            this(secret, ttlMillis, name, "");
+        }
+
+        @Override
+        public Open of(String other) {
+            return new Open(secret, ttlMillis, name, other);
+        }
+
+        @Override
+        public int minLevel() {
+            return user.isEmpty() ? FeatureLevel.FIRST : FeatureLevel.ACCESS;
+        }
+
+        @Override
+        public boolean needsSession() {
+            return false;
+        }
+
+        @Override
+        public long heldForMillis() {
+            return ttlMillis;
         }
     }
 
@@ -41,6 +78,7 @@ public sealed interface SessionCommand extends Command {
      * @param held the leases it holds, by sequence
      * @param outstanding requests for leases that it waits for, or has cancelled without an answer
      * @param more whether more of what it holds follows in another command
+     * @param user the user whose session it is, as with {@link Open}
      */
     record Reclaim(
             Secret secret,
@@ -51,7 +89,8 @@ public sealed interface SessionCommand extends Command {
             long mark,
             List<Held> held,
             List<Long> outstanding,
-            boolean more)
+            boolean more,
+            String user)
             implements SessionCommand {
         /** The most leases, and the most requests, of one command. */
         public static final int HELD_MAX = 10_000;
@@ -66,6 +105,51 @@ public sealed interface SessionCommand extends Command {
             outstanding = List.copyOf(outstanding);
             Rules.between("number of leases held", held.size(), 0, HELD_MAX);
             Rules.between("number of outstanding requests", outstanding.size(), 0, HELD_MAX);
+            Rules.text("user", user, User.NAME_MAX);
+        }
+
+        /** By a client that has shown nothing of who it is. */
+        public Reclaim(
+                Secret secret,
+                long session,
+                long epoch,
+                long ttlMillis,
+                String name,
+                long mark,
+                List<Held> held,
+                List<Long> outstanding,
+                boolean more) {
+            this(secret, session, epoch, ttlMillis, name, mark, held, outstanding, more, "");
+        }
+
+        @Override
+        public Reclaim of(String other) {
+            return new Reclaim(secret, session, epoch, ttlMillis, name, mark, held, outstanding, more, other);
+        }
+
+        @Override
+        public int minLevel() {
+            if (!user.isEmpty()) {
+                return FeatureLevel.ACCESS;
+            }
+            return held.stream().anyMatch(lease -> lease.lease().isClaim())
+                    ? FeatureLevel.SEMAPHORE_POOLS
+                    : FeatureLevel.FIRST;
+        }
+
+        @Override
+        public boolean needsSession() {
+            return false;
+        }
+
+        @Override
+        public boolean isPriority() {
+            return true;
+        }
+
+        @Override
+        public long heldForMillis() {
+            return held.stream().mapToLong(lease -> lease.lease().ttlMillis()).reduce(ttlMillis, Math::max);
         }
     }
 
@@ -93,8 +177,18 @@ public sealed interface SessionCommand extends Command {
     }
 
     /** Moves the session's deadline to its ttl from now. */
-    record Heartbeat() implements SessionCommand {}
+    record Heartbeat() implements SessionCommand {
+        @Override
+        public boolean isPriority() {
+            return true;
+        }
+    }
 
     /** Ends the session; its leases, waiting requests and ephemeral elements go with it, in one revision. */
-    record Close() implements SessionCommand {}
+    record Close() implements SessionCommand {
+        @Override
+        public boolean isPriority() {
+            return true;
+        }
+    }
 }

@@ -60,20 +60,21 @@ public record Transaction(String namespace, List<Compare> compares, List<Operati
         requireNoConflict("otherwise", otherwise);
     }
 
+    @Override
+    public int minLevel() {
+        return FeatureLevel.TRANSACTIONS;
+    }
+
     /** What must hold. */
     public sealed interface Compare {
+        /** The element it is about; null if it is about a lease. */
+        @Nullable
+        AbsolutePath path();
+
         /** The bytes of its path and value. */
         private long bytes() {
-            if (this instanceof ValueIs is) {
-                return length(is.path) + Transaction.bytes(is.value);
-            }
-            if (this instanceof VersionIs is) {
-                return length(is.path);
-            }
-            if (this instanceof ModRevisionIs is) {
-                return length(is.path);
-            }
-            return this instanceof Registered is ? length(is.path) : 0;
+            AbsolutePath path = path();
+            return (path == null ? 0 : length(path)) + (this instanceof ValueIs is ? Transaction.bytes(is.value) : 0);
         }
 
         /**
@@ -125,6 +126,11 @@ public record Transaction(String namespace, List<Compare> compares, List<Operati
             public Held {
                 Rules.between("session of a lease", lease.session(), 1, Long.MAX_VALUE);
                 Rules.between("sequence of a lease", lease.sequence(), 1, Long.MAX_VALUE);
+            }
+
+            @Override
+            public @Nullable AbsolutePath path() {
+                return null;
             }
         }
     }

@@ -1,7 +1,9 @@
 package io.whatnot.core.model;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 
 /**
  * What an element holds: bytes, and a word on what they are. Immutable.
@@ -24,22 +26,54 @@ public final class Value {
      *
      * @throws IllegalArgumentException if there are more than 1 MiB, or the content type is malformed */
     public static Value of(byte[] bytes, String contentType) {
-        Rules.text("content type", contentType, CONTENT_TYPE_MAX);
-        if (bytes.length > ElementCommand.VALUE_BYTES_MAX) {
-            throw new IllegalArgumentException("value has " + bytes.length + " bytes, but may never have more than "
-                    + ElementCommand.VALUE_BYTES_MAX);
+        return of(ByteBuffer.wrap(Objects.requireNonNull(bytes, "bytes must not be null")), contentType);
+    }
+
+    /** A value of the bytes that remain in a buffer, which are copied; the buffer stays as it is.
+     *
+     * @throws IllegalArgumentException if there are more than 1 MiB, or the content type is malformed */
+    public static Value of(ByteBuffer bytes, String contentType) {
+        Objects.requireNonNull(contentType, "contentType must not be null; it may be empty");
+        int size = Objects.requireNonNull(bytes, "bytes must not be null").remaining();
+        if (size == 0 && contentType.isEmpty()) {
+            return NONE;
         }
-        return bytes.length == 0 && contentType.isEmpty() ? NONE : new Value(bytes.clone(), contentType);
+        Rules.text("content type", contentType, CONTENT_TYPE_MAX);
+        if (size > ElementCommand.VALUE_BYTES_MAX) {
+            throw new IllegalArgumentException(
+                    "value has " + size + " bytes, but may never have more than " + ElementCommand.VALUE_BYTES_MAX);
+        }
+        byte[] copy = new byte[size];
+        bytes.get(bytes.position(), copy);
+        return new Value(copy, shared(contentType));
+    }
+
+    /** Values live long and come in great numbers: those of a common type share its name. */
+    private static String shared(String contentType) {
+        return switch (contentType) {
+            case "" -> "";
+            case "text/plain" -> "text/plain";
+            case "application/json" -> "application/json";
+            case "application/octet-stream" -> "application/octet-stream";
+            case "application/x-protobuf" -> "application/x-protobuf";
+            default -> contentType;
+        };
     }
 
     /** A text, as UTF-8, of content type {@code text/plain}. */
     public static Value of(String text) {
+        Objects.requireNonNull(text, "text must not be null");
         return of(text.getBytes(StandardCharsets.UTF_8), "text/plain");
     }
 
     /** A copy of the bytes. */
     public byte[] bytes() {
         return bytes.clone();
+    }
+
+    /** The bytes, to be read. */
+    public ByteBuffer buffer() {
+        return ByteBuffer.wrap(bytes).asReadOnlyBuffer();
     }
 
     /** How many bytes. */

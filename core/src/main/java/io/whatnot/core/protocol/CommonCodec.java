@@ -108,14 +108,14 @@ public final class CommonCodec {
         return value.equals(Value.NONE)
                 ? V1.Value.getDefaultInstance()
                 : V1.Value.newBuilder()
-                        .setBytes(ByteString.copyFrom(value.bytes()))
+                        .setBytes(ByteString.copyFrom(value.buffer()))
                         .setContentType(value.contentType())
                         .build();
     }
 
     /** The value in a message. */
     public static Value decode(V1.Value value) {
-        return Value.of(value.getBytes().toByteArray(), value.getContentType());
+        return Value.of(value.getBytes().asReadOnlyByteBuffer(), value.getContentType());
     }
 
     /** The message for an actor. */
@@ -123,12 +123,14 @@ public final class CommonCodec {
         return V1.Actor.newBuilder()
                 .setName(actor.name())
                 .setSession(actor.session())
+                .setUser(actor.user())
+                .setRole(actor.role())
                 .build();
     }
 
     /** The actor in a message. */
     public static Actor decode(V1.Actor actor) {
-        return new Actor(actor.getName(), actor.getSession());
+        return new Actor(actor.getName(), actor.getSession(), actor.getUser(), actor.getRole());
     }
 
     /** The message for an element. */

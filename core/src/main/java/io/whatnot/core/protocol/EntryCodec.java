@@ -37,7 +37,7 @@ public final class EntryCodec {
      * @throws IllegalArgumentException if it breaks a rule of the model
      */
     public static Entry decode(ByteString bytes) throws InvalidProtocolBufferException {
-        V1Log.Entry message = V1Log.Entry.parseFrom(bytes);
+        V1Log.Entry message = WholeMessage.parse(V1Log.Entry.parser(), bytes);
         KnownFields.require(message, "an entry of the log");
         List<Request> requests = new ArrayList<>(message.getRequestsCount());
         for (ByteString request : message.getRequestsList()) {

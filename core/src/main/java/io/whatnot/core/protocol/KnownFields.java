@@ -12,7 +12,7 @@ final class KnownFields {
 
     /** The message, if it has no field of its own, leaving aside those of messages within it, that isn't known here. */
     static <M extends Message> M require(M message, String what) {
-        if (!message.getUnknownFields().asMap().isEmpty()) {
+        if (!message.getUnknownFields().isEmpty()) {
             throw new UnsupportedException(what + " has a field that this version doesn't know, number "
                     + message.getUnknownFields().asMap().keySet().iterator().next());
         }

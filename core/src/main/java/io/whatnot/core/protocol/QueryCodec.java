@@ -42,6 +42,15 @@ public final class QueryCodec {
                     .setNamespace(pool.namespace())
                     .setPath(pool.path().toString())
                     .setLimit(pool.limit()));
+        } else if (query instanceof Query.Sessions sessions) {
+            read.setListSessions(
+                    V1.ListSessions.newBuilder().setAfter(sessions.after()).setLimit(sessions.limit()));
+        } else if (query instanceof Query.Pools pools) {
+            AbsolutePath after = pools.after();
+            read.setListPools(V1.ListPools.newBuilder()
+                    .setNamespace(pools.namespace())
+                    .setAfter(after == null ? "" : after.toString())
+                    .setLimit(pools.limit()));
         } else if (query instanceof Query.SessionTrace trace) {
             read.setTraceSession(V1.TraceSession.newBuilder()
                     .setSession(trace.session())
@@ -53,6 +62,19 @@ public final class QueryCodec {
                     .setNamespace(policies.namespace())
                     .setAfter(after == null ? "" : after.toString())
                     .setLimit(policies.limit()));
+        } else if (query instanceof Query.WhoAmI) {
+            read.setWhoAmI(V1.WhoAmI.getDefaultInstance());
+        } else if (query instanceof Query.Users users) {
+            read.setListUsers(V1.ListUsers.newBuilder().setAfter(users.after()).setLimit(users.limit()));
+        } else if (query instanceof Query.Roles roles) {
+            read.setListRoles(V1.ListRoles.newBuilder().setAfter(roles.after()).setLimit(roles.limit()));
+        } else if (query instanceof Query.Explain explain) {
+            read.setExplain(V1.Explain.newBuilder()
+                    .setUser(explain.user())
+                    .setRight(AccessCodec.encode(explain.right()))
+                    .setNamespace(explain.namespace())
+                    .setPath(explain.path().toString())
+                    .setBelow(explain.below()));
         } else {
             throw new AssertionError(query);
         }
@@ -99,6 +121,17 @@ public final class QueryCodec {
                 V1.DescribePool pool = read.getDescribePool();
                 yield new Query.Pool(pool.getNamespace(), AbsolutePath.parse(pool.getPath()), pool.getLimit());
             }
+            case LIST_SESSIONS ->
+                new Query.Sessions(
+                        read.getListSessions().getAfter(),
+                        read.getListSessions().getLimit());
+            case LIST_POOLS -> {
+                V1.ListPools pools = read.getListPools();
+                yield new Query.Pools(
+                        pools.getNamespace(),
+                        pools.getAfter().isEmpty() ? null : AbsolutePath.parse(pools.getAfter()),
+                        pools.getLimit());
+            }
             case TRACE_SESSION -> {
                 V1.TraceSession trace = read.getTraceSession();
                 yield new Query.SessionTrace(trace.getSession(), trace.getAfter(), trace.getLimit());
@@ -109,6 +142,22 @@ public final class QueryCodec {
                         policies.getNamespace(),
                         policies.getAfter().isEmpty() ? null : AbsolutePath.parse(policies.getAfter()),
                         policies.getLimit());
+            }
+            case WHO_AM_I -> new Query.WhoAmI();
+            case LIST_USERS ->
+                new Query.Users(
+                        read.getListUsers().getAfter(), read.getListUsers().getLimit());
+            case LIST_ROLES ->
+                new Query.Roles(
+                        read.getListRoles().getAfter(), read.getListRoles().getLimit());
+            case EXPLAIN -> {
+                V1.Explain explain = read.getExplain();
+                yield new Query.Explain(
+                        explain.getUser(),
+                        AccessCodec.decode(explain.getRight()),
+                        explain.getNamespace(),
+                        AbsolutePath.parse(explain.getPath()),
+                        explain.getBelow());
             }
             case QUERY_NOT_SET ->
                 throw new IllegalArgumentException("the read has no query, or one that this version doesn't know");

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.AccessCommand;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Command;
@@ -15,10 +16,12 @@ import io.whatnot.core.model.PoolCommand;
 import io.whatnot.core.model.PruneCommand;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.SessionCommand;
+import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Token;
 import io.whatnot.core.model.Transaction;
 import io.whatnot.core.model.UnsupportedException;
 import io.whatnot.core.protocol.v1.V1;
+import java.util.List;
 
 /** Requests, as clients send them and the log keeps them. */
 public final class RequestCodec {
@@ -51,6 +54,8 @@ public final class RequestCodec {
             put(message, pool);
         } else if (command instanceof PruneCommand prune) {
             put(message, prune);
+        } else if (command instanceof AccessCommand access) {
+            AccessCodec.put(message, access);
         } else {
             throw new AssertionError(command);
         }
@@ -96,7 +101,8 @@ public final class RequestCodec {
             message.setOpenSession(V1.OpenSession.newBuilder()
                     .setSecret(CommonCodec.encode(open.secret()))
                     .setTtl(open.ttlMillis())
-                    .setName(open.name()));
+                    .setName(open.name())
+                    .setUser(open.user()));
         } else if (command instanceof SessionCommand.Reclaim reclaim) {
             V1.ReclaimSession.Builder body = V1.ReclaimSession.newBuilder()
                     .setSecret(CommonCodec.encode(reclaim.secret()))
@@ -106,7 +112,8 @@ public final class RequestCodec {
                     .setName(reclaim.name())
                     .setMark(reclaim.mark())
                     .addAllOutstanding(reclaim.outstanding())
-                    .setMore(reclaim.more());
+                    .setMore(reclaim.more())
+                    .setUser(reclaim.user());
             reclaim.held().forEach(held -> body.addHeld(encode(held)));
             message.setReclaimSession(body);
         } else if (command instanceof SessionCommand.Heartbeat) {
@@ -135,14 +142,7 @@ public final class RequestCodec {
                 held.getSequence(),
                 held.getOwner(),
                 new LeaseCommand.Acquire(
-                        held.getNamespace(),
-                        held.getTargetsList().stream()
-                                .map(RequestCodec::known)
-                                .map(CommonCodec::decode)
-                                .toList(),
-                        held.getTtl(),
-                        0,
-                        held.getLabel()),
+                        held.getNamespace(), targets(held.getTargetsList()), held.getTtl(), 0, held.getLabel()),
                 new Token(held.getToken()));
     }
 
@@ -196,6 +196,8 @@ public final class RequestCodec {
                     .setVoter(rejoined.voter())
                     .setIncarnation(rejoined.incarnation())
                     .setTerm(rejoined.term()));
+        } else if (command instanceof ClusterCommand.BeginAccess begin) {
+            message.setClusterBeginAccess(AccessCodec.encode(begin));
         } else {
             throw new AssertionError(command);
         }
@@ -257,7 +259,7 @@ public final class RequestCodec {
      * @throws IllegalArgumentException if the message breaks a rule of the model
      */
     public static Request decode(ByteString bytes) throws InvalidProtocolBufferException {
-        return decode(V1.Request.parseFrom(bytes));
+        return decode(WholeMessage.parse(V1.Request.parser(), bytes));
     }
 
     /**
@@ -268,7 +270,8 @@ public final class RequestCodec {
      * @throws IllegalArgumentException as there, or if a field seems to be left out by mistake
      */
     public static Request decodeNew(ByteString bytes) throws InvalidProtocolBufferException {
-        V1.Request message = V1.Request.parseFrom(bytes);
+        FieldLimit.check(V1.Request.getDescriptor(), bytes);
+        V1.Request message = WholeMessage.parse(V1.Request.parser(), bytes);
         NewRequestRules.check(message);
         return decode(message);
     }
@@ -289,7 +292,7 @@ public final class RequestCodec {
             case OPEN_SESSION -> {
                 V1.OpenSession open = known(message.getOpenSession());
                 yield new SessionCommand.Open(
-                        CommonCodec.decode(known(open.getSecret())), open.getTtl(), open.getName());
+                        CommonCodec.decode(known(open.getSecret())), open.getTtl(), open.getName(), open.getUser());
             }
             case HEARTBEAT -> {
                 known(message.getHeartbeat());
@@ -313,7 +316,8 @@ public final class RequestCodec {
                                 .map(RequestCodec::decode)
                                 .toList(),
                         reclaim.getOutstandingList(),
-                        reclaim.getMore());
+                        reclaim.getMore(),
+                        reclaim.getUser());
             }
             case CREATE_NAMESPACE ->
                 new NamespaceCommand.Create(known(message.getCreateNamespace()).getNamespace());
@@ -332,10 +336,7 @@ public final class RequestCodec {
                 V1.Acquire acquire = known(message.getAcquire());
                 yield new LeaseCommand.Acquire(
                         acquire.getNamespace(),
-                        acquire.getTargetsList().stream()
-                                .map(RequestCodec::known)
-                                .map(CommonCodec::decode)
-                                .toList(),
+                        targets(acquire.getTargetsList()),
                         acquire.getTtl(),
                         acquire.getWait(),
                         acquire.getLabel());
@@ -419,6 +420,9 @@ public final class RequestCodec {
                 V1.ClusterRejoined rejoined = known(message.getClusterRejoined());
                 yield new ClusterCommand.Rejoined(rejoined.getVoter(), rejoined.getIncarnation(), rejoined.getTerm());
             }
+            case ADD_PERMISSION, REMOVE_PERMISSION, REMOVE_ROLE, GRANT_ROLE, REVOKE_ROLE, SET_PASSWORD, REMOVE_USER ->
+                AccessCodec.decode(message);
+            case CLUSTER_BEGIN_ACCESS -> AccessCodec.decode(known(message.getClusterBeginAccess()));
             case COMMAND_NOT_SET -> throw new IllegalArgumentException("the request has no command");
         };
     }
@@ -445,6 +449,16 @@ public final class RequestCodec {
             case MEMBER_ACTION_NONE, UNRECOGNIZED ->
                 throw new UnsupportedException("the change of members is of no kind that is known here");
         };
+    }
+
+    private static List<Target> targets(List<V1.Target> messages) {
+        if (messages.size() == 1) { // nearly always
+            return List.of(CommonCodec.decode(known(messages.get(0))));
+        }
+        return messages.stream()
+                .map(RequestCodec::known)
+                .map(CommonCodec::decode)
+                .toList();
     }
 
     static <M extends Message> M known(M message) {

@@ -112,8 +112,10 @@ public final class ResultCodec {
             settings.settings().forEach(setting -> body.addSettings(encode(setting)));
             message.setSettings(body);
         } else if (result instanceof Result.Locks locks) {
-            V1.Locks.Builder body =
-                    V1.Locks.newBuilder().setRevision(locks.revision().value()).setMore(locks.more());
+            V1.Locks.Builder body = V1.Locks.newBuilder()
+                    .setRevision(locks.revision().value())
+                    .setTime(locks.timeMillis())
+                    .setMore(locks.more());
             locks.held().forEach(held -> body.addHeld(encode(held)));
             locks.waiting().forEach(waiting -> body.addWaiting(encode(waiting)));
             message.setLocks(body);
@@ -124,15 +126,34 @@ public final class ResultCodec {
             pool.held().forEach(held -> body.addHeld(encode(held)));
             pool.waiting().forEach(waiting -> body.addWaiting(encode(waiting)));
             message.setPool(body);
+        } else if (result instanceof Result.Sessions sessions) {
+            V1.Sessions.Builder body = V1.Sessions.newBuilder()
+                    .setRevision(sessions.revision().value())
+                    .setMore(sessions.more());
+            sessions.sessions()
+                    .forEach(session -> body.addSessions(V1.SessionInfo.newBuilder()
+                            .setSession(CommonCodec.encode(session.session()))
+                            .setTtl(session.ttlMillis())
+                            .setRemaining(session.remainingMillis())
+                            .setLeases(session.leases())
+                            .setWaiting(session.waiting())
+                            .setEphemerals(session.ephemerals())));
+            message.setSessions(body);
         } else if (result instanceof Result.SessionTrace trace) {
             V1.SessionTrace.Builder body = V1.SessionTrace.newBuilder()
                     .setRevision(trace.revision().value())
+                    .setTime(trace.timeMillis())
                     .setSession(CommonCodec.encode(trace.session()))
                     .setTtl(trace.ttlMillis())
                     .setRemaining(trace.remainingMillis())
                     .setMore(trace.more());
             trace.requests().forEach(request -> body.addRequests(encode(request)));
             message.setSessionTrace(body);
+        } else if (result instanceof Result.Pools pools) {
+            message.setPools(V1.Pools.newBuilder()
+                    .setRevision(pools.revision().value())
+                    .addAllPools(pools.pools().stream().map(ResultCodec::encode).toList())
+                    .setMore(pools.more()));
         } else if (result instanceof Result.PrunePolicies policies) {
             V1.PrunePolicies.Builder body = V1.PrunePolicies.newBuilder()
                     .setRevision(policies.revision().value())
@@ -143,7 +164,7 @@ public final class ResultCodec {
                             .setIdleAfter(policy.idleAfterMillis())
                             .setRetainValues(policy.retainValues())));
             message.setPrunePolicies(body);
-        } else {
+        } else if (!AccessCodec.put(message, result)) {
             throw new AssertionError(result);
         }
     }
@@ -334,6 +355,7 @@ public final class ResultCodec {
                 V1.Locks locks = message.getLocks();
                 yield new Result.Locks(
                         new Revision(locks.getRevision()),
+                        locks.getTime(),
                         locks.getHeldList().stream().map(ResultCodec::decode).toList(),
                         locks.getWaitingList().stream().map(ResultCodec::decode).toList(),
                         locks.getMore());
@@ -346,10 +368,31 @@ public final class ResultCodec {
                         pool.getHeldList().stream().map(ResultCodec::decode).toList(),
                         pool.getWaitingList().stream().map(ResultCodec::decode).toList());
             }
+            case SESSIONS ->
+                new Result.Sessions(
+                        new Revision(message.getSessions().getRevision()),
+                        message.getSessions().getSessionsList().stream()
+                                .map(session -> new Result.SessionView(
+                                        CommonCodec.decode(session.getSession()),
+                                        session.getTtl(),
+                                        session.getRemaining(),
+                                        session.getLeases(),
+                                        session.getWaiting(),
+                                        session.getEphemerals()))
+                                .toList(),
+                        message.getSessions().getMore());
+            case POOLS -> {
+                V1.Pools pools = message.getPools();
+                yield new Result.Pools(
+                        new Revision(pools.getRevision()),
+                        pools.getPoolsList().stream().map(ResultCodec::decode).toList(),
+                        pools.getMore());
+            }
             case SESSION_TRACE -> {
                 V1.SessionTrace trace = message.getSessionTrace();
                 yield new Result.SessionTrace(
                         new Revision(trace.getRevision()),
+                        trace.getTime(),
                         CommonCodec.decode(trace.getSession()),
                         trace.getTtl(),
                         trace.getRemaining(),
@@ -370,6 +413,7 @@ public final class ResultCodec {
                                 .toList(),
                         policies.getMore());
             }
+            case IDENTITY, USERS, ROLES, DECISION -> AccessCodec.decode(message);
             case ATTACHED, KIND_NOT_SET ->
                 throw new IllegalArgumentException("no result, or one that this version doesn't know: " + message);
         };

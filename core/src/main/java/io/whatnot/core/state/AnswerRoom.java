@@ -1,6 +1,7 @@
 package io.whatnot.core.state;
 
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.Blocker;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.Result;
@@ -51,6 +52,10 @@ final class AnswerRoom {
         return NUMBERS + bytes(policy.path());
     }
 
+    static long bytes(Result.PoolView pool) {
+        return NUMBERS + bytes(pool.path());
+    }
+
     static long bytes(Blocker blocker) {
         return NUMBERS
                 + bytes(blocker.target())
@@ -61,6 +66,11 @@ final class AnswerRoom {
 
     static long bytes(Result.Waiting waiting) {
         return bytes(waiting.request()) + bytes(waiting.blockers());
+    }
+
+    static long bytes(Result.SessionView session) {
+        Actor actor = session.session();
+        return NUMBERS + bytes(actor.name()) + bytes(actor.user()) + bytes(actor.role());
     }
 
     static long bytes(Result.Traced traced) {

@@ -1,11 +1,14 @@
 package io.whatnot.core.state;
 
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.PruneCommand;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Target;
+import io.whatnot.core.model.TokenKey;
+import io.whatnot.core.protocol.AccessCodec;
 import io.whatnot.core.protocol.CommonCodec;
 import io.whatnot.core.protocol.ResultCodec;
 import io.whatnot.core.protocol.log.V1Log;
@@ -103,6 +106,12 @@ public final class ImageReader {
                 namespace = record.getNamespace().getName();
                 state.locks.cutDeadlocksIn(namespace, !record.getNamespace().getDeadlocksStay());
             }
+            case ACCESS -> state.access.begin(new TokenKey(record.getAccess().getTokenKey()));
+            case ROLE -> state.access.putRole(AccessCodec.decode(record.getRole()));
+            case USER ->
+                state.access.putUser(
+                        AccessCodec.decode(record.getUser().getInfo()),
+                        record.getUser().getSince());
             case ELEMENT -> element(record.getElement());
             case SESSION -> session(record.getSession());
             case LEASE -> lease(record.getLease());
@@ -203,7 +212,7 @@ public final class ImageReader {
             return;
         }
         state.elements.put(namespace, path, element);
-        ElementExecutor.remember(state, namespace, path, element);
+        Registrations.remember(state, namespace, path, element);
         restoreActivity(message, path);
     }
 
@@ -217,7 +226,7 @@ public final class ImageReader {
         if (message.getIdleAfter() < 0 || message.getIdleAfter() > PruneCommand.IDLE_AFTER_MILLIS_MAX) {
             throw new IllegalArgumentException("a policy prunes after " + message.getIdleAfter() + " ms");
         }
-        PruneExecutor.put(
+        Pruning.put(
                 state,
                 message.getNamespace(),
                 AbsolutePath.parse(message.getPath()),
@@ -231,10 +240,9 @@ public final class ImageReader {
     }
 
     private void session(V1Log.Session message) {
-        Session session = Session.opened(
-                message.getId(),
+        Session session = state.sessions.open(
+                new Actor(message.getName(), message.getId(), message.getUser(), message.getRole()),
                 CommonCodec.decode(message.getSecret()),
-                message.getName(),
                 message.getTtl(),
                 message.getDeadline());
         NavigableMap<Long, Result> answers = new TreeMap<>();
@@ -244,14 +252,14 @@ public final class ImageReader {
                 .forEach(kept -> ends.put(
                         kept.getSequence(),
                         new Session.End(ResultCodec.decode(kept.getResult()), kept.getTombstone())));
-        state.sessions.restore(session, message.getMark(), answers, ends);
-        state.addDeadline(SessionExecutor.deadlineOf(session));
+        state.sessions.restore(session.id(), message.getMark(), answers, ends);
+        state.addDeadline(SessionRules.deadlineOf(session));
     }
 
     private void lease(V1Log.Lease message) {
         Lease lease = new Lease(
                 new LeaseId(message.getSession(), message.getSequence()),
-                message.getNamespace(),
+                state.elements.sharedName(message.getNamespace()),
                 targets(message.getTargetsList()),
                 owner(message.getSession(), message.getOwner()),
                 message.getToken(),
@@ -260,9 +268,9 @@ public final class ImageReader {
                 message.getSince(),
                 message.getLabel());
         state.locks.grant(lease);
-        state.sessions.own(message.getSession(), lease.targets().size());
+        state.sessions.own(lease.id(), lease.targets().size());
         if (lease.ttlMillis() != 0) {
-            state.addDeadline(LockExecutor.deadlineOf(lease));
+            state.addDeadline(Leases.deadlineOf(lease));
         }
     }
 
@@ -270,7 +278,7 @@ public final class ImageReader {
         WaitingRequest waiting = new WaitingRequest(
                 message.getArrival(),
                 new LeaseId(message.getSession(), message.getSequence()),
-                message.getNamespace(),
+                state.elements.sharedName(message.getNamespace()),
                 targets(message.getTargetsList()),
                 owner(message.getSession(), message.getOwner()),
                 message.getTtl(),
@@ -278,8 +286,8 @@ public final class ImageReader {
                 message.getDeadline(),
                 message.getLabel());
         state.locks.restore(waiting);
-        state.sessions.own(message.getSession(), waiting.targets().size());
-        state.addDeadline(LockExecutor.deadlineOf(waiting));
+        state.sessions.own(waiting.id(), waiting.targets().size());
+        state.addDeadline(Leases.deadlineOf(waiting));
     }
 
     private static List<Target> targets(List<V1.Target> messages) {

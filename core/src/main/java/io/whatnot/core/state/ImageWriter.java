@@ -3,9 +3,12 @@ package io.whatnot.core.state;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Role;
+import io.whatnot.core.protocol.AccessCodec;
 import io.whatnot.core.protocol.CommonCodec;
 import io.whatnot.core.protocol.ResultCodec;
 import io.whatnot.core.protocol.log.V1Log;
+import io.whatnot.core.state.access.Access;
 import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.lock.Owner;
 import io.whatnot.core.state.lock.Pools;
@@ -60,6 +63,9 @@ public final class ImageWriter {
                         .setEpoch(state.epoch)
                         .setRecoveringUntil(state.recoveringUntilMillis)
                         .setLongestTtl(state.longestTtlMillis)));
+        if (state.access.isOn()) {
+            writeAccess(state.access);
+        }
         for (OrderedMap.Entry<Long, Session> session : state.sessions.all()) {
             write(V1Log.Record.newBuilder().setSession(session(session.value())));
         }
@@ -104,6 +110,21 @@ public final class ImageWriter {
                             .setEnded(!each.value())));
         }
         write(V1Log.Record.newBuilder().setEnd(V1Log.End.newBuilder().setRecords(records)));
+    }
+
+    private void writeAccess(Access access) throws IOException {
+        write(V1Log.Record.newBuilder()
+                .setAccess(
+                        V1Log.Access.newBuilder().setTokenKey(access.tokenKey().base64())));
+        for (OrderedMap.Entry<String, Role> role : access.roles()) {
+            write(V1Log.Record.newBuilder().setRole(AccessCodec.encode(role.value())));
+        }
+        for (OrderedMap.Entry<String, Access.Account> account : access.accounts()) {
+            write(V1Log.Record.newBuilder()
+                    .setUser(V1Log.User.newBuilder()
+                            .setInfo(AccessCodec.encode(account.value().user()))
+                            .setSince(account.value().since())));
+        }
     }
 
     private void write(V1Log.Record.Builder record) throws IOException {
@@ -163,7 +184,9 @@ public final class ImageWriter {
                 .setName(session.name())
                 .setTtl(session.ttlMillis())
                 .setDeadline(session.deadlineMillis())
-                .setMark(session.mark());
+                .setMark(session.mark())
+                .setUser(session.actor().user())
+                .setRole(session.actor().role());
         for (OrderedMap.Entry<Long, Result> answer : session.answers()) {
             message.addAnswers(kept(answer.key(), answer.value(), false));
         }

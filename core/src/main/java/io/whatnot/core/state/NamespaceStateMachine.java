@@ -1,5 +1,7 @@
 package io.whatnot.core.state;
 
+import io.whatnot.core.model.AccessCommand;
+import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.ClusterCommand;
@@ -19,9 +21,11 @@ import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.model.Transaction;
 import io.whatnot.core.state.map.OrderedMap;
+import io.whatnot.core.state.session.Session;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,13 +107,44 @@ public final class NamespaceStateMachine {
         application.found(entry.foundingLevel());
         application.fireDue();
         List<Result> results = new ArrayList<>(entry.requests().size());
+        List<Actor> actors = new ArrayList<>();
         for (Request request : entry.requests()) {
-            results.add(application.answer(request, results.size()));
+            Session before = application.draft.access.isOn() ? application.draft.sessions.get(request.session()) : null;
+            Result result = application.answer(request, results.size());
+            results.add(result);
+            if (application.draft.access.isOn()) {
+                actors.add(sender(request, result, before, application.draft));
+            }
         }
         State next = application.draft.publish();
         state = next;
         Step.Output output = application.output;
-        return new Applied(next.timeMillis, next.revision, results, output.events, output.pushes, output.dropped);
+        return new Applied(
+                next.timeMillis,
+                next.revision,
+                results,
+                output.events,
+                output.pushes,
+                output.dropped,
+                output.accessChanges,
+                actors,
+                output.waitMillis,
+                output.holdMillis);
+    }
+
+    /** Who sent a request: its session as it is now or, if the request has ended it, as it was before. */
+    private static Actor sender(Request request, Result result, @Nullable Session before, State after) {
+        long id = result instanceof Result.Opened opened ? opened.session() : request.session();
+        Session now = after.sessions.get(id);
+        if (now != null) {
+            return now.actor();
+        }
+        if (before != null) {
+            return before.actor();
+        }
+        return request.command() instanceof SessionCommand.Open open
+                ? new Actor(open.name(), 0, open.user(), "")
+                : Actor.CLUSTER;
     }
 
     /** One entry at work. */
@@ -154,14 +189,19 @@ public final class NamespaceStateMachine {
                     LOG.error("bug {}-{}: a deadline could not fire and is taken out", draft.entries, deadline, bug);
                     draft.breakDeadline(deadline);
                     if (deadline.kind() == Deadline.Kind.RECOVERY) {
-                        Recovery.giveUp(draft);
+                        RecoveryRules.giveUp(draft);
                     }
                 }
             }
         }
 
         Result answer(Request request, int place) {
-            String id = draft.entries + "-" + place;
+            return careful
+                    ? answerCarefully(request, place)
+                    : NamespaceStateMachine.this.answer(new Step(draft, output), request);
+        }
+
+        private Result answerCarefully(Request request, int place) {
             State before = checkpoint();
             Step.Output.Mark mark = output.mark();
             try {
@@ -169,10 +209,8 @@ public final class NamespaceStateMachine {
             } catch (UnsupportedLevelException e) {
                 throw e;
             } catch (RuntimeException | AssertionError bug) {
-                if (!careful) {
-                    throw bug;
-                }
                 revertTo(before, mark);
+                String id = draft.entries + "-" + place;
                 LOG.error("bug {}: rolled back and answered INTERNAL: {}", id, request, bug);
                 Refused internal = new Refused(
                         ErrorCode.INTERNAL,
@@ -211,13 +249,13 @@ public final class NamespaceStateMachine {
     private static void fire(Step step, Deadline deadline) {
         LeaseId id = new LeaseId(deadline.session(), deadline.sequence());
         switch (deadline.kind()) {
-            case SESSION -> SessionExecutor.expire(step, deadline.session());
-            case LEASE -> LockExecutor.expire(step, id);
-            case WAIT -> LockExecutor.timeOut(step, id);
+            case SESSION -> Endings.expireSession(step, deadline.session());
+            case LEASE -> Leases.expire(step, id);
+            case WAIT -> Leases.timeOut(step, id);
             case ELEMENT ->
-                ElementExecutor.end(step, deadline.namespace(), Objects.requireNonNull(deadline.path()), Cause.EXPIRED);
-            case RECOVERY -> Recovery.end(step);
-            case SWEEP -> PruneExecutor.sweep(step, deadline.namespace(), Objects.requireNonNull(deadline.path()));
+                Registrations.end(step, deadline.namespace(), Objects.requireNonNull(deadline.path()), Cause.EXPIRED);
+            case RECOVERY -> RecoveryCommands.end(step);
+            case SWEEP -> Pruning.sweep(step, deadline.namespace(), Objects.requireNonNull(deadline.path()));
         }
     }
 
@@ -225,42 +263,38 @@ public final class NamespaceStateMachine {
     private Result answer(Step step, Request request) {
         State state = step.state;
         Command command = request.command();
-        if (command.isOfNoSession()) {
+        if (!command.needsSession()) {
             return execute(step, request);
         }
         if (state.sessions.get(request.session()) == null) {
-            return Recovery.mayBeReclaimed(state, request.session())
-                    ? Recovery.refusal(state)
-                    : noSession(request.session());
+            return state.mayBeReclaimed(request.session())
+                    ? state.recoveringRefusal()
+                    : SessionRules.noSession(request.session());
         }
         state.sessions.acknowledge(request);
         if (request.sequence() == 0) {
             return execute(step, request);
         }
-        Result before = LockExecutor.answerTo(state, new LeaseId(request.session(), request.sequence()));
-        if (before == null) {
-            before = state.sessions.answerTo(request);
+        if (!state.sessions.isNew(request)) {
+            Result before = Leases.answerTo(state, new LeaseId(request.session(), request.sequence()));
+            before = before != null ? before : state.sessions.answerTo(request);
+            if (before != null) {
+                return before;
+            }
         }
-        if (before == null && !isFreeing(state, request)) {
-            before = state.sessions.refuseIfFull(request, state.settings.answersMax(), state.settings.answerBytesMax());
+        Refused full =
+                state.sessions.refuseIfFull(request, state.settings.answersMax(), state.settings.answerBytesMax());
+        if (full != null && !isFreeing(state, request)) {
+            return full;
         }
-        if (before != null) {
-            return before;
-        }
-        if (!Recovery.mayGoOn(state, request)) {
-            return Recovery.refusal(state);
+        if (!RecoveryRules.mayGoOn(state, request)) {
+            return state.recoveringRefusal();
         }
         Result result = execute(step, request);
-        if (!LockExecutor.isKeptAsLease(result) && !isForNow(result) && state.sessions.get(request.session()) != null) {
+        if (!Leases.isKeptAsLease(result) && !isForNow(result) && state.sessions.get(request.session()) != null) {
             state.sessions.keep(request, result);
         }
         return result;
-    }
-
-    static Refused noSession(long session) {
-        return new Refused(
-                ErrorCode.SESSION_EXPIRED,
-                "there is no session " + session + ": it was closed, it ran out, or never was");
     }
 
     /** What is refused only for now is asked again, under the same number. */
@@ -274,7 +308,7 @@ public final class NamespaceStateMachine {
             return state.locks.lease(new LeaseId(request.session(), release.lease())) != null;
         }
         if (request.command() instanceof LeaseCommand.Cancel cancel) {
-            return LockExecutor.answerTo(state, new LeaseId(request.session(), cancel.request())) != null;
+            return Leases.answerTo(state, new LeaseId(request.session(), cancel.request())) != null;
         }
         return request.command() instanceof SessionCommand.Close;
     }
@@ -284,35 +318,50 @@ public final class NamespaceStateMachine {
         if (FeatureLevel.neededInTheLog(command) > step.state.level()) {
             return Objects.requireNonNull(step.state.refuseAbove(command));
         }
+        if (command.needsSession()) {
+            Refused denied = AccessRules.refuse(step.state, request.session(), command);
+            if (denied != null) {
+                return denied;
+            }
+        }
         if (command instanceof LeaseCommand lease) {
-            return LockExecutor.execute(step, request, lease);
+            return LeaseCommands.execute(step, request, lease);
         }
         if (command instanceof ElementCommand element) {
-            return ElementExecutor.execute(step, request, element);
+            return ElementCommands.execute(step, request, element);
         }
         if (command instanceof Transaction transaction) {
-            return TransactionExecutor.execute(step, request, transaction);
+            return TransactionCommands.execute(step, request, transaction);
+        }
+        if (command instanceof SessionCommand.Reclaim reclaim) {
+            return RecoveryCommands.reclaim(step, reclaim);
         }
         if (command instanceof SessionCommand session) {
-            return SessionExecutor.execute(step, request, session);
+            return SessionCommands.execute(step, request, session);
         }
         if (command instanceof NamespaceCommand namespace) {
-            return NamespaceExecutor.execute(step, request, namespace);
+            return NamespaceCommands.execute(step, request, namespace);
         }
         if (command instanceof PoolCommand pool) {
-            return PoolExecutor.execute(step, request, pool);
+            return PoolCommands.execute(step, request, pool);
         }
         if (command instanceof PruneCommand prune) {
-            return PruneExecutor.execute(step, request, prune);
+            return PruneCommands.execute(step, request, prune);
         }
         if (command instanceof AdminCommand.RaiseLevel raise) {
             requireKnown("the cluster is raised to", raise.level());
         }
         if (command instanceof AdminCommand admin) {
-            return AdminExecutor.execute(step, request, admin);
+            return AdminCommands.execute(step, request, admin);
+        }
+        if (command instanceof AccessCommand access) {
+            return AccessCommands.execute(step, access);
+        }
+        if (command instanceof ClusterCommand.BeginAccess begin) {
+            return AccessCommands.begin(step, begin);
         }
         if (command instanceof ClusterCommand cluster) {
-            return Recovery.execute(step, cluster);
+            return RecoveryCommands.execute(step, cluster);
         }
         throw new AssertionError(command);
     }

@@ -24,7 +24,7 @@ public final class Outcomes {
         }
         List<Applied.Push> outcomes = new ArrayList<>();
         for (Lease lease : state.locks.leasesOf(id)) {
-            if (Recovery.isUsable(state, lease.id())) {
+            if (RecoveryRules.isUsable(state, lease.id())) {
                 outcomes.add(push(state, lease.id()));
             }
         }
@@ -41,6 +41,6 @@ public final class Outcomes {
     }
 
     private static Applied.Push push(State state, LeaseId id) {
-        return new Applied.Push(id, Objects.requireNonNull(LockExecutor.answerTo(state, id)));
+        return new Applied.Push(id, Objects.requireNonNull(Leases.answerTo(state, id)));
     }
 }

@@ -1,9 +1,11 @@
 package io.whatnot.core.state;
 
+import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Blocker;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.state.lock.LockTrace;
 import io.whatnot.core.state.tree.Element;
@@ -12,47 +14,77 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Answers queries from a published state; any thread may ask. */
 public final class Queries {
     private Queries() {}
 
-    /** The answer to a query; a page of a listing bears no view yet. */
+    /** The answer to a query of somebody who may see everything; a page of a listing bears no view yet. */
     public static Result answer(State state, Query query) {
+        return answer(state, query, Viewer.OF_EVERYTHING);
+    }
+
+    /** The answer to a query, as far as its viewer may see it. */
+    public static Result answer(State state, Query query, Viewer viewer) {
+        Refused denied = viewer.refuse(state, query);
+        if (denied != null) {
+            return denied;
+        }
         if (query instanceof Query.Namespaces) {
-            return namespaces(state);
+            return namespaces(state, viewer);
         }
         if (query instanceof Query.Settings) {
-            return AdminExecutor.settings(state);
+            return settings(state);
         }
         if (query instanceof Query.Get get) {
-            return isReadable(state, get.namespace()) ? get(state, get) : NamespaceExecutor.noSuch(get.namespace());
+            return isReadable(state, get.namespace()) ? get(state, get) : Namespaces.noSuch(get.namespace());
         }
         if (query instanceof Query.Closest closest) {
             return state.elements.hasNamespace(closest.namespace())
-                    ? closest(state, closest)
-                    : NamespaceExecutor.noSuch(closest.namespace());
+                    ? closest(state, closest, viewer)
+                    : Namespaces.noSuch(closest.namespace());
         }
         if (query instanceof Query.List list) {
-            return isReadable(state, list.namespace()) ? list(state, list) : NamespaceExecutor.noSuch(list.namespace());
+            return isReadable(state, list.namespace())
+                    ? list(state, list, viewer)
+                    : Namespaces.noSuch(list.namespace());
         }
         if (query instanceof Query.Locks locks) {
-            return isReadable(state, locks.namespace())
-                    ? locks(state, locks)
-                    : NamespaceExecutor.noSuch(locks.namespace());
+            return isReadable(state, locks.namespace()) ? locks(state, locks) : Namespaces.noSuch(locks.namespace());
         }
         if (query instanceof Query.Pool pool) {
             return isReadable(state, pool.namespace())
-                    ? PoolExecutor.describe(state, pool)
-                    : NamespaceExecutor.noSuch(pool.namespace());
+                    ? PoolRules.describe(state, pool)
+                    : Namespaces.noSuch(pool.namespace());
+        }
+        if (query instanceof Query.Sessions sessions) {
+            return SessionQueries.sessions(state, sessions);
+        }
+        if (query instanceof Query.Pools pools) {
+            return isReadable(state, pools.namespace())
+                    ? PoolRules.list(state, pools)
+                    : Namespaces.noSuch(pools.namespace());
         }
         if (query instanceof Query.SessionTrace trace) {
-            return SessionTraces.of(state, trace);
+            return SessionQueries.trace(state, trace);
         }
         if (query instanceof Query.PrunePolicies policies) {
             return isReadable(state, policies.namespace())
-                    ? PruneExecutor.list(state, policies)
-                    : NamespaceExecutor.noSuch(policies.namespace());
+                    ? Pruning.list(state, policies)
+                    : Namespaces.noSuch(policies.namespace());
+        }
+        if (query instanceof Query.WhoAmI) {
+            return AccessQueries.whoAmI(state, viewer.user());
+        }
+        if (query instanceof Query.Users users) {
+            return AccessQueries.users(state, users);
+        }
+        if (query instanceof Query.Roles roles) {
+            return AccessQueries.roles(state, roles);
+        }
+        if (query instanceof Query.Explain explain) {
+            return AccessQueries.explain(state, explain, viewer.user());
         }
         throw new AssertionError(query);
     }
@@ -68,25 +100,37 @@ public final class Queries {
         return new Result.Found(
                 new Revision(state.revision),
                 Optional.ofNullable(element)
-                        .map(e -> e.view(get.path()).pruned(PruneExecutor.view(state, get.namespace(), get.path()))));
+                        .map(e -> e.view(get.path()).pruned(Pruning.view(state, get.namespace(), get.path()))));
     }
 
-    private static Result closest(State state, Query.Closest closest) {
+    /** Of those that the viewer may read. */
+    private static Result closest(State state, Query.Closest closest, Viewer viewer) {
         Elements.Placed placed = state.elements.closest(closest.namespace(), closest.path());
+        while (!viewer.mayRead(closest.namespace(), placed.path())) {
+            AbsolutePath parent = placed.path().parent().orElse(null);
+            if (parent == null) {
+                return new Result.Found(new Revision(state.revision), Optional.empty());
+            }
+            placed = state.elements.closest(closest.namespace(), parent);
+        }
         return new Result.Found(
                 new Revision(state.revision),
                 Optional.of(placed.element()
                         .view(placed.path())
-                        .pruned(PruneExecutor.view(state, closest.namespace(), placed.path()))));
+                        .pruned(Pruning.view(state, closest.namespace(), placed.path()))));
     }
 
-    private static Result list(State state, Query.List list) {
+    private static Result list(State state, Query.List list, Viewer viewer) {
+        boolean sees = viewer.mayReadAllBelow(list.namespace(), list.path());
         List<ElementView> elements = new ArrayList<>();
         AnswerRoom room = new AnswerRoom(list.limit());
         Iterator<Elements.Placed> below =
                 state.elements.below(list.namespace(), list.path(), list.recursive(), list.after());
         while (below.hasNext() && room.isLeft()) {
             Elements.Placed placed = below.next();
+            if (!sees && !viewer.mayRead(list.namespace(), placed.path())) {
+                continue;
+            }
             ElementView view = placed.element().view(placed.path(), list.values());
             elements.add(view);
             room.take(AnswerRoom.bytes(view));
@@ -94,10 +138,11 @@ public final class Queries {
         return new Result.Page(new Revision(state.revision), elements, below.hasNext(), 0);
     }
 
-    private static Result namespaces(State state) {
+    private static Result namespaces(State state, Viewer viewer) {
         return new Result.Namespaces(
                 new Revision(state.revision),
                 state.elements.namespaces().stream()
+                        .filter(viewer::knows)
                         .map(name -> new Result.NamespaceView(
                                 name,
                                 new Revision(state.elements.createRevision(name)),
@@ -116,8 +161,47 @@ public final class Queries {
         List<Result.Waiting> waiting = Views.waiting(state, requests, limit);
         return new Result.Locks(
                 new Revision(state.revision),
+                state.timeMillis,
                 held,
                 waiting,
                 held.size() < leases.size() || waiting.size() < requests.size());
+    }
+
+    /** All settings that there are at this feature level, and how much of each limit is used where that is known without looking at everything. */
+    private static Result.Settings settings(State state) {
+        List<Result.SettingView> views = new ArrayList<>();
+        for (Setting setting : Setting.at(state.level())) {
+            views.add(new Result.SettingView(
+                    setting.text(), setting.in(state.settings), setting.min(), setting.max(), used(state, setting)));
+        }
+        return new Result.Settings(new Revision(state.revision), views);
+    }
+
+    private static OptionalLong used(State state, Setting setting) {
+        return switch (setting) {
+            case NAMESPACES_MAX -> OptionalLong.of(state.elements.namespaceCount());
+            case ELEMENTS_MAX ->
+                OptionalLong.of(state.elements.namespaces().stream()
+                        .mapToLong(state.elements::count)
+                        .max()
+                        .orElse(0));
+            case STATE_BYTES_MAX -> OptionalLong.of(state.bytes());
+            case SESSIONS_MAX -> OptionalLong.of(state.sessions.count());
+            case VALUE_BYTES_MAX,
+                    OWNED_MAX,
+                    WAITERS_MAX,
+                    ANSWERS_MAX,
+                    ANSWER_BYTES_MAX,
+                    EVENTS_MAX,
+                    EVENT_BYTES_MAX,
+                    NAMESPACES_BY_USE,
+                    IDENTITY_RATE,
+                    IDENTITY_BURST,
+                    SESSION_RATE,
+                    SESSION_BURST,
+                    PATH_RATE,
+                    PATH_BURST,
+                    SESSION_IN_FLIGHT_MAX -> OptionalLong.empty();
+        };
     }
 }

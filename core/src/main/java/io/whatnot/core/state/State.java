@@ -1,16 +1,23 @@
 package io.whatnot.core.state;
 
+import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.Result.Detail;
 import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.Scope;
+import io.whatnot.core.model.Target;
+import io.whatnot.core.state.access.Access;
 import io.whatnot.core.state.lock.Locks;
 import io.whatnot.core.state.map.Edit;
 import io.whatnot.core.state.map.OrderedMap;
 import io.whatnot.core.state.session.Sessions;
 import io.whatnot.core.state.tree.Elements;
 import io.whatnot.core.state.tree.Policies;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,12 +28,16 @@ public final class State {
     /** What it takes to remember that something was reclaimed: about. */
     private static final long RECLAIMED_BYTES = 100;
 
+    /** While recovering a client is to ask again after so long at most, for what is in its way may end sooner. */
+    private static final long RETRY_MILLIS_MAX = 1_000;
+
     private final Edit edit;
 
     Elements elements;
     Policies policies;
     Locks locks;
     Sessions sessions;
+    Access access;
     OrderedMap<Deadline, Boolean> deadlines;
     /** Deadlines that have passed but threw when they fired. */
     OrderedMap<Deadline, Boolean> broken;
@@ -67,6 +78,7 @@ public final class State {
         this.policies = new Policies(edit);
         this.locks = new Locks(edit);
         this.sessions = new Sessions(edit);
+        this.access = new Access(edit);
         this.deadlines = OrderedMap.empty();
         this.broken = OrderedMap.empty();
         this.settings = settings;
@@ -85,6 +97,7 @@ public final class State {
         policies = new Policies(from.policies, edit);
         locks = new Locks(from.locks, edit);
         sessions = new Sessions(from.sessions, edit);
+        access = new Access(from.access, edit);
         deadlines = from.deadlines;
         broken = from.broken;
         settings = from.settings;
@@ -137,7 +150,10 @@ public final class State {
 
     /** A ttl as it is noted of: the least power of two that is not below it; 0 of 0. */
     public static long roundedUpTtl(long millis) {
-        return Recovery.roundedUp(millis);
+        if (millis <= 1 || millis > 1L << 61) {
+            return Math.min(millis, 1L << 61);
+        }
+        return Long.highestOneBit(millis - 1) << 1;
     }
 
     /** When that is over, in cluster time; 0 if it is. */
@@ -152,12 +168,21 @@ public final class State {
 
     /** Whether a session that is not known may have been forgotten, and can be reclaimed. */
     public boolean mayBeReclaimed(long session) {
-        return Recovery.mayBeReclaimed(this, session);
+        return isRecovering() && isOfEarlierEpoch(session) && reclaimed.get(new LeaseId(session, 0)) == null;
+    }
+
+    boolean isOfEarlierEpoch(long session) {
+        return session <= Revision.startOf(epoch);
     }
 
     /** What is not done while recovering. */
     public Refused recoveringRefusal() {
-        return Recovery.refusal(this);
+        long left = Math.max(1, recoveringUntilMillis - timeMillis);
+        return new Refused(
+                ErrorCode.RECOVERING,
+                "the cluster lost its memory and re-formed in term " + epoch
+                        + "; it waits until what it may have forgotten has run out, " + left + " ms more",
+                new Detail.RetryAfter(Math.min(left, RETRY_MILLIS_MAX)));
     }
 
     /** The longest ttl ever asked for by a session or a lease, rounded up to a power of two; 0 before the first. */
@@ -195,6 +220,11 @@ public final class State {
         return sessions;
     }
 
+    /** The users, and what they may do. */
+    public Access access() {
+        return access;
+    }
+
     /** The limits. */
     public Settings settings() {
         return settings;
@@ -210,7 +240,7 @@ public final class State {
      * all nodes support, it is refused for now only, so that claims can be reclaimed and clients wait; null if the level has it.
      */
     public @Nullable Refused refuseAbove(Command command) {
-        int needed = FeatureLevel.neededBy(command);
+        int needed = command.minLevel();
         if (needed <= level()) {
             return null;
         }
@@ -229,6 +259,7 @@ public final class State {
                 + policies.bytes()
                 + sessions.bytes()
                 + locks.bytes()
+                + access.bytes()
                 + reclaimed.size() * RECLAIMED_BYTES;
     }
 
@@ -253,7 +284,7 @@ public final class State {
 
     /** Somebody may hold something for so long from now on. */
     void noteTtl(long millis) {
-        longestTtlMillis = Math.max(longestTtlMillis, Recovery.roundedUp(millis));
+        longestTtlMillis = Math.max(longestTtlMillis, roundedUpTtl(millis));
     }
 
     void noteRejoined(String voter, Rejoined where) {
@@ -266,6 +297,20 @@ public final class State {
 
     void noteReclaimed(LeaseId id, boolean held) {
         reclaimed = reclaimed.put(edit, id, held);
+    }
+
+    /** Somebody has to do with a path, or with all below it as well. Noted where there are policies. */
+    void noteActivity(String namespace, AbsolutePath path, boolean below) {
+        if (!policies.in(namespace).isEmpty()) {
+            elements.noteActivity(namespace, path, below, timeMillis);
+        }
+    }
+
+    /** The same for what is locked, claimed or waited for. */
+    void noteActivity(String namespace, List<Target> targets) {
+        for (Target target : targets) {
+            noteActivity(namespace, target.path(), target.scope() == Scope.PREFIX);
+        }
     }
 
     void addDeadline(Deadline deadline) {

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One command, or one deadline that fires, at work: the state it changes, its revision, and what it brings about. */
 final class Step {
+    private static final long EVENT_BYTES = 128;
+
     final State state;
     private final Output output;
     private long revision;
@@ -34,20 +36,32 @@ final class Step {
         final List<WatchEvent> events = new ArrayList<>();
         final List<Applied.Push> pushes = new ArrayList<>();
         final List<Applied.Dropped> dropped = new ArrayList<>();
+        final List<Applied.AccessChange> accessChanges = new ArrayList<>();
+        final List<Long> waitMillis = new ArrayList<>();
+        final List<Long> holdMillis = new ArrayList<>();
         /** How many elements sweeps have looked at: their turns of one entry share what it may. */
         int looks;
 
         /** How far it got, to go back there. */
-        record Mark(int events, int pushes, int dropped) {}
+        record Mark(int events, int pushes, int dropped, int accessChanges, int waits, int holds) {}
 
         Mark mark() {
-            return new Mark(events.size(), pushes.size(), dropped.size());
+            return new Mark(
+                    events.size(),
+                    pushes.size(),
+                    dropped.size(),
+                    accessChanges.size(),
+                    waitMillis.size(),
+                    holdMillis.size());
         }
 
         void revertTo(Mark mark) {
             events.subList(mark.events, events.size()).clear();
             pushes.subList(mark.pushes, pushes.size()).clear();
             dropped.subList(mark.dropped, dropped.size()).clear();
+            accessChanges.subList(mark.accessChanges, accessChanges.size()).clear();
+            waitMillis.subList(mark.waits, waitMillis.size()).clear();
+            holdMillis.subList(mark.holds, holdMillis.size()).clear();
         }
     }
 
@@ -76,6 +90,11 @@ final class Step {
     /** About how many bytes the events of elements have that it has brought about. */
     long eventBytes() {
         return eventBytes;
+    }
+
+    /** About how many bytes an event has about a path, with a value or a label of so many. */
+    static long eventBytes(AbsolutePath path, int valueOrLabel) {
+        return EVENT_BYTES + path.length() + valueOrLabel;
     }
 
     /** The same step, that has done nothing yet, on a state of its own: to be kept, or forgotten with all its effects. */
@@ -119,10 +138,10 @@ final class Step {
             Element element,
             @Nullable Element before) {
         if (change != Change.PRUNED) {
-            PruneExecutor.noteActivity(state, namespace, path, false);
+            state.noteActivity(namespace, path, false);
         }
         boolean remains = change == Change.ADDED || change == Change.EDITED;
-        eventBytes += ElementExecutor.eventBytes(
+        eventBytes += eventBytes(
                 path,
                 (remains ? element.value().size() : 0)
                         + (before == null ? 0 : before.value().size()));
@@ -147,7 +166,7 @@ final class Step {
     void lock(Lease lease, Change locked, Cause cause, Actor actor) {
         Change claimed = locked == Change.LOCKED ? Change.CLAIMED : Change.RELEASED;
         Change change = lease.isClaim() ? claimed : locked;
-        PruneExecutor.noteActivity(state, lease.namespace(), lease.targets());
+        state.noteActivity(lease.namespace(), lease.targets());
         for (Target target : lease.targets()) {
             output.events.add(new WatchEvent(
                     lease.namespace(),
@@ -167,11 +186,26 @@ final class Step {
         }
     }
 
+    /** A request for a lease is granted that has waited since then. */
+    void waited(long sinceMillis) {
+        output.waitMillis.add(now() - sinceMillis);
+    }
+
+    /** A lease ends that was granted then. */
+    void held(long sinceMillis) {
+        output.holdMillis.add(now() - sinceMillis);
+    }
+
     void push(LeaseId id, Result result) {
         output.pushes.add(new Applied.Push(id, result));
     }
 
     void dropped(String namespace) {
         output.dropped.add(new Applied.Dropped(namespace, revision()));
+    }
+
+    /** Users or roles were changed by an attempt that was kept: what it has made does not change any more. */
+    void accessChanged() {
+        output.accessChanges.add(new Applied.AccessChange(revision(), state.access));
     }
 }

@@ -18,13 +18,19 @@ import java.util.Objects;
 
 /** The state as clients see it, where that takes more than one concern. */
 final class Views {
+    /** How many of those in the way an answer names. */
+    static final int BLOCKERS_SHOWN = 8;
+
     private Views() {}
 
     /** Those in the way of a request, the first few. */
     static List<Blocker> blockers(State state, WaitingRequest request, int max) {
-        return state.locks.trace().obstacles(request, max).stream()
-                .map(obstacle -> blocker(state, obstacle))
-                .toList();
+        List<LockTrace.Obstacle> obstacles = state.locks.trace().obstacles(request, max);
+        List<Blocker> blockers = new ArrayList<>(obstacles.size());
+        for (LockTrace.Obstacle obstacle : obstacles) {
+            blockers.add(blocker(state, obstacle));
+        }
+        return blockers;
     }
 
     static Result.Detail.Wait wait(State state, Locks.Wait wait) {
@@ -42,7 +48,7 @@ final class Views {
     static Blocker blocker(State state, LockTrace.Obstacle obstacle) {
         Lease lease = obstacle.lease();
         if (lease != null) {
-            Session session = SessionExecutor.require(state, lease.id().session());
+            Session session = state.sessions.require(lease.id().session());
             long ends = lease.deadlineMillis() == 0
                     ? session.deadlineMillis()
                     : Math.min(lease.deadlineMillis(), session.deadlineMillis());
@@ -66,7 +72,7 @@ final class Views {
         return new Result.Waiting(
                 blocker(state, obstacle),
                 state.locks.trace().position(request),
-                blockers(state, request, LockExecutor.BLOCKERS_SHOWN));
+                blockers(state, request, BLOCKERS_SHOWN));
     }
 
     /** Leases, as many as there may be and fit into an answer. */
@@ -114,6 +120,6 @@ final class Views {
     }
 
     static Actor actor(State state, long session) {
-        return SessionExecutor.require(state, session).actor();
+        return state.sessions.require(session).actor();
     }
 }

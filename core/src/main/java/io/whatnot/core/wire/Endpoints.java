@@ -147,6 +147,15 @@ public final class Endpoints {
         return Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1));
     }
 
+    /** Whether only this machine reaches an endpoint. Looks its host up. */
+    public static boolean isLoopback(String endpoint) {
+        try {
+            return InetAddress.getByName(host(endpoint)).isLoopbackAddress();
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
     /** The address to listen or connect to. Looks a name up, and is unresolved if that has no address. */
     public static InetSocketAddress address(String endpoint) {
         return new InetSocketAddress(host(endpoint), port(endpoint));

@@ -5,7 +5,11 @@ import io.whatnot.core.wire.StreamFailure.Kind;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
+import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Says in this project's words why a call failed: users of a client see these messages, and don't know gRPC. */
@@ -14,6 +18,15 @@ final class GrpcFailures {
     private static final Pattern BROKEN = Pattern.compile(
             "io exception|http/?2|goaway|rst_stream|channel|network closed|end of stream|keepalive",
             Pattern.CASE_INSENSITIVE);
+
+    /** What gRPC says when a connection was closed before either end could speak HTTP/2. */
+    private static final String AT_ONCE = "Network closed for unknown reason";
+
+    /** What a port with TLS answers to plain text, as the HTTP/2 library reports it: record type 21, version 3. */
+    private static final Pattern TLS_ALERT = Pattern.compile("first 5 bytes: 1503");
+
+    /** What the other end says of a certificate, as the JDK reports it, and as OpenSSL does. */
+    private static final Pattern ALERT = Pattern.compile("fatal alert: \\w+|ALERT_\\w+");
 
     private GrpcFailures() {}
 
@@ -24,7 +37,8 @@ final class GrpcFailures {
 
     private static Kind kind(Status.Code code) {
         return switch (code) {
-            case FAILED_PRECONDITION, UNIMPLEMENTED, PERMISSION_DENIED, UNAUTHENTICATED -> Kind.REFUSED;
+            case FAILED_PRECONDITION, UNIMPLEMENTED, PERMISSION_DENIED -> Kind.REFUSED;
+            case UNAUTHENTICATED -> Kind.UNAUTHENTICATED;
             case INVALID_ARGUMENT, RESOURCE_EXHAUSTED, INTERNAL -> Kind.PROTOCOL;
             case ABORTED -> Kind.TOO_SLOW;
             default -> Kind.UNREACHABLE;
@@ -34,7 +48,7 @@ final class GrpcFailures {
     private static String message(Status status) {
         return switch (status.getCode()) {
             case UNIMPLEMENTED ->
-                "this port serves another protocol; clients connect to a node's client port, not to its raft port";
+                "this port serves another protocol: clients need a node's client port, and other nodes need its raft port";
             case DEADLINE_EXCEEDED -> "no answer in time";
             case RESOURCE_EXHAUSTED -> "it sent a message that is larger than allowed";
             default -> connectionMessage(status);
@@ -49,6 +63,9 @@ final class GrpcFailures {
             }
         }
         String description = status.getDescription();
+        if (AT_ONCE.equals(description)) {
+            return "it closed the connection at once: if it uses TLS, connect with TLS";
+        }
         if (description == null || BROKEN.matcher(description).find()) {
             return "the connection broke";
         }
@@ -69,9 +86,24 @@ final class GrpcFailures {
                     ? "connection refused: no process listens on this port"
                     : "no connection in time";
         }
+        if (cause instanceof CertificateException) {
+            return "its certificate is not accepted: " + cause.getMessage();
+        }
+        Matcher alert = ALERT.matcher(String.valueOf(cause.getMessage()));
+        if (cause instanceof SSLException && alert.find()) {
+            return "it refused the TLS connection ("
+                    + alert.group().toLowerCase(Locale.ROOT).replace('_', ' ')
+                    + "): show a certificate of an authority that the nodes accept";
+        }
+        String text = String.valueOf(cause.getMessage());
         // Netty's, which this module does not depend on.
-        return cause.getClass().getSimpleName().equals("Http2Exception")
-                ? "what listens on this port is no Whatnot node"
-                : null;
+        return switch (cause.getClass().getSimpleName()) {
+            case "NotSslRecordException" -> "this port does not use TLS: connect without it";
+            case "Http2Exception" ->
+                TLS_ALERT.matcher(text).find()
+                        ? "this port uses TLS: connect with it"
+                        : "what listens on this port is not a Whatnot node";
+            default -> null;
+        };
     }
 }

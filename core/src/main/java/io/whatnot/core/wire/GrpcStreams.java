@@ -9,10 +9,12 @@ import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.whatnot.core.wire.StreamFailure.Kind;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Streams of frames over gRPC's. */
@@ -24,28 +26,43 @@ public final class GrpcStreams {
      *
      * <p>The stream does not end with the gRPC call that this thread may be serving: a node opens its stream to the leader
      * while it serves one client, and all its clients use it.
+     *
+     * @param callingLoop tells the event loop that the current thread belongs to; null if it belongs to none
      */
-    public static <Q, P> FrameStream<Q> client(Consumer<ClientResponseObserver<Q, P>> call, FrameListener<P> listener) {
-        Receiver<Q, P> receiver = new Receiver<>(listener);
+    public static <Q, P> FrameStream<Q> client(
+            Consumer<ClientResponseObserver<Q, P>> call,
+            FrameListener<P> listener,
+            Supplier<@Nullable Executor> callingLoop) {
+        Receiver<Q, P> receiver = new Receiver<>(listener, callingLoop);
         Context.ROOT.run(() -> call.accept(receiver));
         return receiver.sender();
     }
 
     /**
-     * The server's end: {@code open} is given the way back and tells who listens.
+     * The server's end: {@code open} is given the way back and tells who listens. To be called on the event loop of the
+     * connection.
      *
+     * @param callingLoop tells the event loop that the current thread belongs to; null if it belongs to none
+     * @param disconnect closes the connection. gRPC would keep what a client has not read until the client reads it
      * @return what gRPC is to hand the client's frames to
      */
     public static <Q, P> StreamObserver<Q> server(
-            StreamObserver<P> responses, Function<FrameStream<P>, FrameListener<Q>> open) {
+            StreamObserver<P> responses,
+            Function<FrameStream<P>, FrameListener<Q>> open,
+            Supplier<@Nullable Executor> callingLoop,
+            Runnable disconnect) {
         ServerCallStreamObserver<P> call = (ServerCallStreamObserver<P>) responses;
         Sender<P> sender = new Sender<>(call);
+        sender.eventLoop = callingLoop.get();
         FrameListener<Q> listener = open.apply(sender);
         AtomicBoolean over = new AtomicBoolean();
         // gRPC tells of the end of a call only once the client has read it, which one that is cut off may never do.
         sender.onFailing(why -> {
             if (over.compareAndSet(false, true)) {
                 listener.closed(why);
+            }
+            if (why.kind() == Kind.TOO_SLOW) {
+                disconnect.run();
             }
         });
         call.setOnReadyHandler(() -> {
@@ -91,6 +108,7 @@ public final class GrpcStreams {
         Status status = switch (why.kind()) {
             case CLOSED, UNREACHABLE -> Status.UNAVAILABLE;
             case REFUSED -> Status.FAILED_PRECONDITION;
+            case UNAUTHENTICATED -> Status.UNAUTHENTICATED;
             case PROTOCOL -> Status.INVALID_ARGUMENT;
             case TOO_SLOW -> Status.ABORTED;
         };
@@ -102,9 +120,15 @@ public final class GrpcStreams {
         private final ReentrantLock lock = new ReentrantLock();
         private boolean stopped;
         private volatile Consumer<StreamFailure> failing = why -> {};
+        private volatile @Nullable Executor eventLoop;
 
         Sender(CallStreamObserver<T> call) {
             this.call = call;
+        }
+
+        @Override
+        public @Nullable Executor eventLoop() {
+            return eventLoop;
         }
 
         @Override
@@ -159,10 +183,12 @@ public final class GrpcStreams {
 
     private static final class Receiver<Q, P> implements ClientResponseObserver<Q, P> {
         private final FrameListener<P> listener;
+        private final Supplier<@Nullable Executor> callingLoop;
         private @Nullable Sender<Q> sender;
 
-        Receiver(FrameListener<P> listener) {
+        Receiver(FrameListener<P> listener, Supplier<@Nullable Executor> callingLoop) {
             this.listener = listener;
+            this.callingLoop = callingLoop;
         }
 
         Sender<Q> sender() {
@@ -180,6 +206,10 @@ public final class GrpcStreams {
 
         @Override
         public void onNext(P frame) {
+            Sender<Q> back = sender();
+            if (back.eventLoop == null) { // frames come on the event loop of the connection, which may be new
+                back.eventLoop = callingLoop.get();
+            }
             listener.frame(frame);
         }
 

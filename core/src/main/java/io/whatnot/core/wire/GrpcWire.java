@@ -9,38 +9,65 @@ import io.whatnot.core.protocol.v1.WhatnotGrpc;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A wire over gRPC: one channel for each endpoint, made by whoever knows how to. */
 public final class GrpcWire implements Wire {
-    private static final long STATUS_MILLIS = 3_000;
+    /** Whoever asks for a status may give up before. */
+    private static final long STATUS_MILLIS_MAX = 60_000;
 
     private final Function<String, ManagedChannel> connect;
+    private final Supplier<@Nullable Executor> callingLoop;
+    private final @Nullable Tokens tokens;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
-    /** A wire whose channels are made by {@code connect}, on which gRPC must call back without changing threads. */
-    public GrpcWire(Function<String, ManagedChannel> connect) {
+    /**
+     * A wire over channels of the caller's.
+     *
+     * @param connect opens a channel on which gRPC calls back without changing threads
+     * @param callingLoop tells the event loop that the current thread belongs to; null if it belongs to none
+     */
+    public GrpcWire(Function<String, ManagedChannel> connect, Supplier<@Nullable Executor> callingLoop) {
+        this(connect, callingLoop, null);
+    }
+
+    /** The same, that shows a token with each call. */
+    public GrpcWire(
+            Function<String, ManagedChannel> connect,
+            Supplier<@Nullable Executor> callingLoop,
+            @Nullable Tokens tokens) {
         this.connect = connect;
+        this.callingLoop = callingLoop;
+        this.tokens = tokens;
     }
 
     @Override
     public FrameStream<V1.ControlFrame> control(String endpoint, FrameListener<V1.ControlReply> listener) {
         ManagedChannel channel = channel(endpoint);
-        return GrpcStreams.client(WhatnotGrpc.newStub(channel)::control, replacing(endpoint, channel, listener));
+        Bearer bearer = bearer(channel);
+        return GrpcStreams.client(
+                stub(channel, bearer)::control, replacing(endpoint, channel, bearer, listener), callingLoop);
     }
 
     @Override
     public FrameStream<V1.WatchFrame> watch(String endpoint, FrameListener<V1.WatchReply> listener) {
         ManagedChannel channel = channel(endpoint);
-        return GrpcStreams.client(WhatnotGrpc.newStub(channel)::watch, replacing(endpoint, channel, listener));
+        Bearer bearer = bearer(channel);
+        return GrpcStreams.client(
+                stub(channel, bearer)::watch, replacing(endpoint, channel, bearer, listener), callingLoop);
     }
 
     @Override
     public CompletableFuture<V1.StatusReply> status(String endpoint) {
         CompletableFuture<V1.StatusReply> reply = new CompletableFuture<>();
+        ManagedChannel channel = channel(endpoint);
+        Bearer bearer = bearer(channel);
         WhatnotGrpc.WhatnotStub stub =
-                WhatnotGrpc.newStub(channel(endpoint)).withDeadlineAfter(STATUS_MILLIS, TimeUnit.MILLISECONDS);
+                stub(channel, bearer).withDeadlineAfter(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS);
         StreamObserver<V1.StatusReply> observer = new StreamObserver<>() {
             @Override
             public void onNext(V1.StatusReply value) {
@@ -49,8 +76,9 @@ public final class GrpcWire implements Wire {
 
             @Override
             public void onError(Throwable error) {
-                reply.completeExceptionally(
-                        new IllegalStateException(GrpcFailures.of(error).message(), error));
+                StreamFailure failure = GrpcFailures.of(error);
+                reply.completeExceptionally(new IllegalStateException(
+                        (bearer == null ? failure : bearer.judged(failure)).message(), error));
             }
 
             @Override
@@ -62,6 +90,15 @@ public final class GrpcWire implements Wire {
         return reply;
     }
 
+    private @Nullable Bearer bearer(ManagedChannel channel) {
+        return tokens == null ? null : new Bearer(tokens, channel);
+    }
+
+    private static WhatnotGrpc.WhatnotStub stub(ManagedChannel channel, @Nullable Bearer bearer) {
+        WhatnotGrpc.WhatnotStub stub = WhatnotGrpc.newStub(channel);
+        return bearer == null ? stub : stub.withCallCredentials(bearer);
+    }
+
     private ManagedChannel channel(String endpoint) {
         ManagedChannel channel = channels.computeIfAbsent(endpoint, connect);
         // Whoever opens a stream has decided to try now; gRPC's own pause between attempts is not for us.
@@ -71,9 +108,10 @@ public final class GrpcWire implements Wire {
 
     /**
      * A channel in which an unexpected exception was thrown, for want of a thread perhaps, refuses all calls from then on: gRPC
-     * calls that panic. The next stream gets a new channel.
+     * calls that panic. The next stream gets a new channel. If there is a bearer, it says whether another token may help.
      */
-    private <T> FrameListener<T> replacing(String endpoint, ManagedChannel channel, FrameListener<T> listener) {
+    private <T> FrameListener<T> replacing(
+            String endpoint, ManagedChannel channel, @Nullable Bearer bearer, FrameListener<T> listener) {
         return new FrameListener<>() {
             @Override
             public void frame(T frame) {
@@ -92,7 +130,7 @@ public final class GrpcWire implements Wire {
                         && channels.remove(endpoint, channel)) {
                     channel.shutdownNow();
                 }
-                listener.closed(why);
+                listener.closed(bearer == null ? why : bearer.judged(why));
             }
         };
     }

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Many threads' items on their way into one stream: packed into as few frames as there is waiting, with no delay when
- * there is nothing to wait for. Whoever finds nobody sending has the executor send, which may be the very same thread.
+ * Queues the items that many threads send into one stream. What is queued goes out in as few frames as it fits into, without
+ * delay when nothing else is queued. The stream's event loop makes and sends the frames; a stream without one is served by
+ * the thread that adds items.
  *
  * @param <I> items
  * @param <F> frames
@@ -25,18 +26,22 @@ public final class Outbox<I, F> {
     /** About the most bytes of a frame. */
     private static final int BYTES_MAX = 256 << 10;
 
-    /** After so many frames other streams have their turn on the executor. */
+    /** With fewer bytes than this on their way, gRPC never tells that it has sent them. */
+    private static final int TOLD_FROM_BYTES = 32 << 10;
+
+    /** After so many frames other streams of the event loop have their turn. */
     private static final int TURN = 64;
 
     private final FrameStream<F> stream;
     private final Function<List<I>, F> pack;
     private final ToIntFunction<I> size;
     private final int itemsMax;
-    private final Executor executor;
-    private final int turn;
     private final Queue<I> items = new ConcurrentLinkedQueue<>();
     private final AtomicInteger rounds = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
+    /** What was sent since the stream was ready: it may still be in this process. */
+    private volatile long sentBytes;
+
     private volatile boolean closed;
 
     /**
@@ -45,26 +50,12 @@ public final class Outbox<I, F> {
      * @param pack makes a frame of items
      * @param size about how many bytes an item takes
      * @param itemsMax the most items of a frame
-     * @param executor where frames are made and sent; shared fairly with others
      */
-    public Outbox(
-            FrameStream<F> stream, Function<List<I>, F> pack, ToIntFunction<I> size, int itemsMax, Executor executor) {
-        this.stream = stream;
-        this.pack = pack;
-        this.size = size;
-        this.itemsMax = itemsMax;
-        this.executor = executor;
-        this.turn = TURN;
-    }
-
-    /** An outbox whose frames are made and sent by whoever adds items, or tells that the stream is ready. */
     public Outbox(FrameStream<F> stream, Function<List<I>, F> pack, ToIntFunction<I> size, int itemsMax) {
         this.stream = stream;
         this.pack = pack;
         this.size = size;
         this.itemsMax = itemsMax;
-        this.executor = Runnable::run;
-        this.turn = Integer.MAX_VALUE;
     }
 
     /** About how many bytes wait to be sent. Whoever adds keeps that within bounds. */
@@ -72,27 +63,37 @@ public final class Outbox<I, F> {
         return bytes.get();
     }
 
-    /** Adds an item, and sends if nobody else does. */
-    public void add(I item) {
-        addAll(List.of(item));
+    /** About how many bytes the other end has not read: those that wait to be sent, and those that were sent and wait in the transport. */
+    public long unreadBytes() {
+        long sent = sentBytes;
+        return bytes.get() + (sent < TOLD_FROM_BYTES || !stream.isReady() ? sent : 0);
     }
 
-    /** Adds items, to be packed into as few frames as they fit into, and sends if nobody else does. */
+    /** Adds an item and has it sent. */
+    public void add(I item) {
+        queue(item);
+        send();
+    }
+
+    /** Adds items and has them sent, in as few frames as they fit into. */
     public void addAll(List<I> more) {
-        for (I item : more) {
-            bytes.addAndGet(size.applyAsInt(item));
-            items.add(item);
-        }
+        more.forEach(this::queue);
+        send();
+    }
+
+    /** Adds an item that may wait for others: it goes out with the next {@link #send}. */
+    public void queue(I item) {
+        bytes.addAndGet(size.applyAsInt(item));
+        items.add(item);
         if (closed) {
             drop();
-        } else {
-            send();
         }
     }
 
     /** The stream is over: drops what waits, and whatever is added from now on. */
     public void close() {
         closed = true;
+        sentBytes = 0;
         drop();
     }
 
@@ -102,14 +103,27 @@ public final class Outbox<I, F> {
         }
     }
 
-    /** Sends what waits, as far as the stream is ready; to be called when it has become so. */
+    /** Has everything sent that is queued, as far as the stream is ready; to be called again when it has become ready. */
     public void send() {
         if (rounds.getAndIncrement() == 0) {
-            try {
-                executor.execute(this::drain);
-            } catch (Throwable e) { // else the stream would stay open and silent
-                fail(e);
+            Executor eventLoop = stream.eventLoop();
+            if (eventLoop == null) {
+                drain(Integer.MAX_VALUE);
+            } else {
+                drainOn(eventLoop);
             }
+        }
+    }
+
+    private void drainOn(Executor eventLoop) {
+        try {
+            eventLoop.execute(() -> {
+                if (!drain(TURN)) {
+                    drainOn(eventLoop);
+                }
+            });
+        } catch (Throwable e) { // else the stream would stay open and silent
+            fail(e);
         }
     }
 
@@ -119,15 +133,15 @@ public final class Outbox<I, F> {
         stream.fail(new StreamFailure(StreamFailure.Kind.PROTOCOL, "internal error: " + why));
     }
 
-    private void drain() {
+    /** Sends what is queued; false if it stopped after that many frames, with more to send. */
+    private boolean drain(int framesMax) {
         int seen = rounds.get();
         int frames = 0;
         do {
             try {
-                while (stream.isReady() && !items.isEmpty()) {
-                    if (frames++ == turn) {
-                        executor.execute(this::drain);
-                        return;
+                while (isReady() && !items.isEmpty()) {
+                    if (frames++ == framesMax) {
+                        return false;
                     }
                     List<I> batch = next();
                     if (!batch.isEmpty()) { // nobody has closed it in between
@@ -139,6 +153,15 @@ public final class Outbox<I, F> {
             }
             seen = rounds.addAndGet(-seen);
         } while (seen != 0);
+        return true;
+    }
+
+    private boolean isReady() {
+        boolean ready = stream.isReady();
+        if (ready) {
+            sentBytes = 0;
+        }
+        return ready;
     }
 
     private List<I> next() {
@@ -152,6 +175,8 @@ public final class Outbox<I, F> {
             batch.add(item);
             taken += size.applyAsInt(item);
         }
+        long before = sentBytes; // only this thread changes it
+        sentBytes = before + taken;
         bytes.addAndGet(-taken);
         return batch;
     }

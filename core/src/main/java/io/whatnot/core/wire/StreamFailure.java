@@ -15,6 +15,8 @@ public record StreamFailure(Kind kind, String message) {
         UNREACHABLE,
         /** The other end refuses to talk to this one; trying again is of no use. */
         REFUSED,
+        /** The other end does not accept what this one has shown of who it is. Another token may do. */
+        UNAUTHENTICATED,
         /** The other end sent what is not of this protocol, or more than it may. */
         PROTOCOL,
         /** The other end did not read what was sent to it. */

@@ -9,16 +9,21 @@ import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.Permission;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Role;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.model.SessionCommand;
+import io.whatnot.core.model.TokenKey;
+import io.whatnot.core.model.User;
 import io.whatnot.core.protocol.RequestCodec;
 import io.whatnot.core.protocol.ResultCodec;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
 import io.whatnot.core.wire.Origin;
+import io.whatnot.core.wire.Peer;
 import io.whatnot.core.wire.Wire;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +38,6 @@ final class AdministrationRightsTest {
             new Engine.Options("test", "here", 500),
             new DirectLog(),
             new VirtualScheduler(),
-            Runnable::run,
             Runnable::run,
             Runnable::run,
             new NoPeers());
@@ -91,7 +95,8 @@ final class AdministrationRightsTest {
     @Test
     void aCommandOfTheNodesThemselvesIsTakenFromNobody() {
         long revision = engine.state().revision();
-        List<ClusterCommand> commands = List.of(new ClusterCommand.Epoch(7, 0), new ClusterCommand.Rejoined("n", 1, 1));
+        List<ClusterCommand> commands =
+                List.of(new ClusterCommand.Epoch(7, 0), new ClusterCommand.Rejoined("n", 1, 1), beginning());
         assertThat(commands)
                 .extracting(command -> (Object) command.getClass())
                 .containsAll(
@@ -133,6 +138,13 @@ final class AdministrationRightsTest {
                 .isInstanceOf(Result.Done.class);
     }
 
+    private static ClusterCommand beginning() {
+        return new ClusterCommand.BeginAccess(
+                List.of(new Role(Role.ADMINISTRATOR, List.of(Permission.EVERYTHING))),
+                List.of(new User("eve", List.of(Role.ADMINISTRATOR), null)),
+                TokenKey.random());
+    }
+
     private static AdminCommand setting() {
         return new AdminCommand.ChangeSettings(List.of(new AdminCommand.Setting("elementsMax", 7)));
     }
@@ -146,7 +158,7 @@ final class AdministrationRightsTest {
         private long callsMade;
 
         Caller(Origin origin, boolean forwards) {
-            node = engine.control(replies, origin);
+            node = engine.control(replies, Peer.at(origin));
             node.frame(V1.ControlFrame.newBuilder()
                     .setHello(V1.Hello.newBuilder().setForwards(forwards))
                     .build());

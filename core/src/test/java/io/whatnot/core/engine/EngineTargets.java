@@ -149,7 +149,6 @@ public final class EngineTargets {
                 scheduler,
                 executor,
                 executor,
-                executor,
                 new Nowhere());
         final Bystander bystander;
 

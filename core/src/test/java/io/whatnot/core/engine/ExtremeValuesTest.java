@@ -73,7 +73,7 @@ final class ExtremeValuesTest {
             "session: ID sequence: 9 admin_end_session { session: ID }",
             "session: ID sequence: 9 admin_drop_namespace { namespace: 'empty' }",
             "session: ID sequence: 9 admin_change_settings { settings { name: 'sessionsMax' value: 1000 } }",
-            "session: ID sequence: 9 admin_raise_level { level: 8 }",
+            "session: ID sequence: 9 admin_raise_level {level: 10 }",
             "session: ID sequence: 9 admin_switch_deadlock_break { namespace: 'n' on: true }");
 
     private static final List<String> CALLS = List.of(
@@ -83,6 +83,8 @@ final class ExtremeValuesTest {
             "read { list { namespace: 'n' path: '/' after: '/' limit: 10 } }",
             "read { list_locks { namespace: 'n' path: '/' limit: 10 } }",
             "read { describe_pool { namespace: 'n' path: '/pool' limit: 10 } }",
+            "read { list_sessions { after: 1 limit: 10 } }",
+            "read { list_pools { namespace: 'n' after: '/' limit: 10 } }",
             "read { trace_session { session: ID after: 1 limit: 10 } }",
             "read { list_prune_policies { namespace: 'n' after: '/' limit: 10 } }");
 
@@ -251,7 +253,6 @@ final class ExtremeValuesTest {
                     new Engine.Options("test", "here:1", 500),
                     new DirectLog(),
                     new VirtualScheduler(),
-                    Runnable::run,
                     Runnable::run,
                     Runnable::run,
                     new EngineTargets.Nowhere());

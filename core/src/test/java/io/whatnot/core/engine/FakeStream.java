@@ -5,18 +5,26 @@ import io.whatnot.core.wire.FrameStream;
 import io.whatnot.core.wire.StreamFailure;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The sending end of a stream whose frames a test looks at, and whose other end reads only if the test lets it. */
-final class FakeStream<T> implements FrameStream<T> {
-    final List<T> frames = new CopyOnWriteArrayList<>();
-    volatile boolean ready = true;
-    volatile @Nullable StreamFailure end;
+public final class FakeStream<T> implements FrameStream<T> {
+    public final List<T> frames = new CopyOnWriteArrayList<>();
+    public volatile boolean ready = true;
+    public volatile @Nullable StreamFailure end;
     /** The receiving end, which is told when the stream fails. */
-    volatile @Nullable FrameListener<?> listener;
+    public volatile @Nullable FrameListener<?> listener;
+    /** Where frames are made and sent; null: by the thread that has something to send. */
+    public volatile @Nullable Executor eventLoop;
     /** What happens when a frame is sent. */
-    volatile Consumer<T> onSend = frame -> {};
+    public volatile Consumer<T> onSend = frame -> {};
+
+    @Override
+    public @Nullable Executor eventLoop() {
+        return eventLoop;
+    }
 
     @Override
     public boolean isReady() {
@@ -48,7 +56,7 @@ final class FakeStream<T> implements FrameStream<T> {
     }
 
     /** The other end reads again. */
-    void readAgain() {
+    public void readAgain() {
         ready = true;
         FrameListener<?> told = listener;
         if (told != null) {

@@ -52,7 +52,7 @@ class FirstFrameTimeoutTest {
 
         scheduler.pass(1);
 
-        assertThat(told).containsExactly("closed: the client has said nothing for 10000 ms");
+        assertThat(told).containsExactly("closed: the client has sent nothing for 10000 ms");
         assertThat(cutOff()).isEqualTo(1);
     }
 

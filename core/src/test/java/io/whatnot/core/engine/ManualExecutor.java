@@ -5,7 +5,7 @@ import java.util.Deque;
 import java.util.concurrent.Executor;
 
 /** Keeps tasks until told to run them. */
-final class ManualExecutor implements Executor {
+public final class ManualExecutor implements Executor {
     private final Deque<Runnable> tasks = new ArrayDeque<>();
 
     @Override
@@ -13,12 +13,12 @@ final class ManualExecutor implements Executor {
         tasks.add(task);
     }
 
-    int pending() {
+    public int pending() {
         return tasks.size();
     }
 
     /** Runs the next task; false if there is none. */
-    boolean runOne() {
+    public boolean runOne() {
         Runnable next = tasks.poll();
         if (next == null) {
             return false;
@@ -28,7 +28,7 @@ final class ManualExecutor implements Executor {
     }
 
     /** Runs tasks until there are none left. */
-    void runAll() {
+    public void runAll() {
         while (runOne()) {
             // the next one
         }

@@ -33,7 +33,6 @@ final class MemberChangesTest {
             new VirtualScheduler(),
             Runnable::run,
             Runnable::run,
-            Runnable::run,
             new NoPeers());
     private final FakeStream<V1.ControlReply> replies = new FakeStream<>();
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.whatnot.core.engine.watch.WatchClient;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
@@ -33,7 +34,6 @@ class ObserversTest {
             new Engine.Options("test", "here:1", 500),
             new DirectLog(),
             scheduler,
-            executor,
             executor,
             executor,
             new EngineTargets.Nowhere());
@@ -95,7 +95,7 @@ class ObserversTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"watches", "answers", "pushes", "reads", "deadlines", "leadership"})
+    @ValueSource(strings = {"watches", "answers", "pushes", "statistics", "reads", "deadlines", "leadership"})
     void theNodeGoesOnWhicheverObserverFails(String observer) {
         FrameListener<V1.ControlFrame> client = start(failsAtBad(observer));
         send(client, put(1, "/bad"));

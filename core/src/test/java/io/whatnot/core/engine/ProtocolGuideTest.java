@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** What docs/protocol.md shows is what nodes do, and what CI runs. With -Dprotocol.rewrite the page is written anew. */
 final class ProtocolGuideTest {
     private static final Path GUIDE = Path.of("..", "docs", "protocol.md");
-    private static final Path CLIENT = Path.of("..", "client-sdk", "samples", "javascript", "whatnot.js");
+    private static final Path CLIENT = Path.of("..", "client-sdk", "samples", "javascript", "small.js");
 
     private final StringBuilder transcript = new StringBuilder();
 
@@ -50,7 +50,6 @@ final class ProtocolGuideTest {
                 new Engine.Options("shop", "127.0.0.1:7400", 500),
                 new DirectLog(),
                 clock,
-                Runnable::run,
                 Runnable::run,
                 Runnable::run,
                 new AdministrationRightsTest.NoPeers());

@@ -120,7 +120,6 @@ class QueueLogTest {
                 scheduler,
                 engines,
                 engines,
-                engines,
                 new EngineTargets.Nowhere());
         engine.logQueues(log);
         engine.start();

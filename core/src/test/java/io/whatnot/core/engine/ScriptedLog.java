@@ -12,18 +12,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A log that keeps what is appended until told what becomes of it. */
-final class ScriptedLog implements ReplicatedLog {
+public final class ScriptedLog implements ReplicatedLog {
     /** An entry that was appended. */
-    record Appended(long term, ByteString bytes, Context context) {
-        long timeMillis() {
+    public record Appended(long term, ByteString bytes, Context context) {
+        public long timeMillis() {
             return message().getTime();
         }
 
-        List<ByteString> requests() {
+        public List<ByteString> requests() {
             return message().getRequestsList();
         }
 
-        List<String> texts() {
+        public List<String> texts() {
             return requests().stream().map(ByteString::toStringUtf8).toList();
         }
 
@@ -37,20 +37,20 @@ final class ScriptedLog implements ReplicatedLog {
     }
 
     /** What was appended and has neither been applied nor failed. */
-    final Deque<Appended> underWay = new ArrayDeque<>();
+    public final Deque<Appended> underWay = new ArrayDeque<>();
     /** All that ever was appended. */
-    final List<Appended> all = new ArrayList<>();
+    public final List<Appended> all = new ArrayList<>();
     /** Who asked for a read index and has no answer. */
-    final Deque<Reader> readers = new ArrayDeque<>();
+    public final Deque<ReadIndexCallback> readers = new ArrayDeque<>();
 
     private final List<Long> notes = new ArrayList<>();
     private final Deque<Runnable> writing = new ArrayDeque<>();
     private boolean keepsNotes;
     /** Who asked for the others' feature levels and has no answer. */
-    final Deque<Consumer<List<NodeLevel>>> askers = new ArrayDeque<>();
+    public final Deque<Consumer<List<NodeLevel>>> askers = new ArrayDeque<>();
 
-    boolean hasRoom = true;
-    Memory memory = Memory.UNKNOWN;
+    public boolean hasRoom = true;
+    public Memory memory = Memory.UNKNOWN;
     boolean closed;
     private @Nullable Listener listener;
     private long index;
@@ -60,7 +60,7 @@ final class ScriptedLog implements ReplicatedLog {
         this.listener = listener;
     }
 
-    Listener listener() {
+    public Listener listener() {
         return Objects.requireNonNull(listener);
     }
 
@@ -83,24 +83,24 @@ final class ScriptedLog implements ReplicatedLog {
     }
 
     /** The oldest entry that is under way is committed. */
-    void commit() {
+    public void commit() {
         Appended next = underWay.remove();
         listener().applied(++index, next.bytes, next.context);
     }
 
-    void commitAll() {
+    public void commitAll() {
         while (!underWay.isEmpty()) {
             commit();
         }
     }
 
     /** An entry of another leader's is committed. */
-    void apply(byte[] entry) {
+    public void apply(byte[] entry) {
         listener().applied(++index, ByteString.copyFrom(entry), null);
     }
 
     /** Nobody knows what becomes of what is under way. */
-    void failAll() {
+    public void failAll() {
         List<Appended> failing = new ArrayList<>(underWay);
         underWay.clear();
         failing.forEach(each -> each.context.failed());
@@ -112,12 +112,12 @@ final class ScriptedLog implements ReplicatedLog {
     }
 
     @Override
-    public void readIndex(Reader reader) {
-        readers.add(reader);
+    public void readIndex(ReadIndexCallback callback) {
+        readers.add(callback);
     }
 
     /** The oldest question for the read index is answered. */
-    void caughtUp() {
+    public void caughtUp() {
         readers.remove().caughtUp();
     }
 
@@ -137,17 +137,17 @@ final class ScriptedLog implements ReplicatedLog {
     }
 
     /** From now on ttls are written down only when told. */
-    void keepsNotes() {
+    public void keepsNotes() {
         keepsNotes = true;
     }
 
     /** What it was to write down. */
-    List<Long> notes() {
+    public List<Long> notes() {
         return notes;
     }
 
     /** All of it is written. */
-    void written() {
+    public void written() {
         while (!writing.isEmpty()) {
             writing.remove().run();
         }

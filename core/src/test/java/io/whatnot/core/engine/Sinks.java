@@ -6,29 +6,29 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Those who wait for an answer, and what they were told. */
-final class Sinks {
-    final List<Answer> answers = new CopyOnWriteArrayList<>();
+public final class Sinks {
+    public final List<Answer> answers = new CopyOnWriteArrayList<>();
 
     /** One more who waits. */
-    Answer.Sink sink() {
+    public Answer.Sink sink() {
         return answers::add;
     }
 
-    Answer only() {
+    public Answer only() {
         if (answers.size() != 1) {
             throw new AssertionError("one answer, not " + answers);
         }
         return answers.get(0);
     }
 
-    static Result.Refused refused(Answer answer) {
+    public static Result.Refused refused(Answer answer) {
         if (answer.result() instanceof Result.Refused refused) {
             return refused;
         }
         throw new AssertionError(answer + " is no refusal");
     }
 
-    static ErrorCode code(Answer answer) {
+    public static ErrorCode code(Answer answer) {
         return refused(answer).code();
     }
 }

@@ -76,10 +76,10 @@ class ErrorCodeTest {
         StringBuilder page = new StringBuilder("""
                 # Errors
 
-                One set of codes for all modules and the wire, made from `ErrorCode`. In the SDK a `WhatnotException` bears the code,
-                a message that names the input, the rule and the way out, and what became of the request: `NOT_APPLIED` is sure,
-                `UNKNOWN` means that it may have taken effect, which is then settled in the background. What may succeed later is
-                retried by the SDK under the same number, until the caller's time-out.
+                All modules and the wire protocol use the same codes. In the SDK, a `WhatnotException` has the code, a message, and the outcome of the request.
+                `NOT_APPLIED` means that the request had no effect. `UNKNOWN` means that it may have had an effect.
+
+                The SDK retries some errors automatically, until the caller's time-out. Each retry has the same sequence, so the request takes effect only once.
 
                 | number | code | meaning | retried | what to do |
                 |---|---|---|---|---|

@@ -1,6 +1,7 @@
 package io.whatnot.core.protocol;
 
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.AccessCommand;
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.Blocker;
@@ -15,6 +16,8 @@ import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.NamespaceCommand;
+import io.whatnot.core.model.PasswordHash;
+import io.whatnot.core.model.Permission;
 import io.whatnot.core.model.PoolCommand;
 import io.whatnot.core.model.PruneCommand;
 import io.whatnot.core.model.PruneView;
@@ -23,16 +26,21 @@ import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Detail;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.Right;
+import io.whatnot.core.model.Role;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Token;
+import io.whatnot.core.model.TokenKey;
 import io.whatnot.core.model.Transaction;
+import io.whatnot.core.model.User;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.testing.Alphabet;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +48,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Random values of the model, one generator for each kind; numbers and texts up to the longest. */
 final class Generated {
@@ -53,8 +62,10 @@ final class Generated {
         this.random = new SplittableRandom(seed);
         this.alphabet = new Alphabet(random.split());
         commands();
+        accessCommands();
         queries();
         results();
+        accessResults();
         details();
         generate(WatchEvent.class, this::event);
     }
@@ -151,7 +162,8 @@ final class Generated {
                 () -> new SessionCommand.Open(
                         new Secret(random.nextLong(), random.nextLong()),
                         random.nextLong(SessionCommand.TTL_MILLIS_MIN, SessionCommand.TTL_MILLIS_MAX + 1),
-                        text(SessionCommand.NAME_MAX)));
+                        text(SessionCommand.NAME_MAX),
+                        text(User.NAME_MAX)));
         generate(
                 SessionCommand.Reclaim.class,
                 () -> new SessionCommand.Reclaim(
@@ -163,7 +175,8 @@ final class Generated {
                         number(),
                         many(this::held),
                         many(this::number),
-                        random.nextBoolean()));
+                        random.nextBoolean(),
+                        text(User.NAME_MAX)));
         generate(SessionCommand.Heartbeat.class, SessionCommand.Heartbeat::new);
         generate(SessionCommand.Close.class, SessionCommand.Close::new);
         generate(
@@ -180,6 +193,52 @@ final class Generated {
                         number() | 1, ttl(LeaseCommand.TTL_MILLIS_MIN, LeaseCommand.TTL_MILLIS_MAX)));
         generate(LeaseCommand.Release.class, () -> new LeaseCommand.Release(1 + random.nextLong(1_000)));
         generate(LeaseCommand.Cancel.class, () -> new LeaseCommand.Cancel(1 + random.nextLong(1_000)));
+    }
+
+    private void accessCommands() {
+        generate(
+                ClusterCommand.BeginAccess.class,
+                () -> new ClusterCommand.BeginAccess(some(this::role), some(this::user), TokenKey.random()));
+        generate(
+                AccessCommand.AddPermission.class,
+                () -> new AccessCommand.AddPermission(name(Role.NAME_MAX), permission()));
+        generate(
+                AccessCommand.RemovePermission.class,
+                () -> new AccessCommand.RemovePermission(name(Role.NAME_MAX), permission()));
+        generate(AccessCommand.RemoveRole.class, () -> new AccessCommand.RemoveRole(name(Role.NAME_MAX)));
+        generate(
+                AccessCommand.GrantRole.class,
+                () -> new AccessCommand.GrantRole(name(User.NAME_MAX), name(Role.NAME_MAX)));
+        generate(
+                AccessCommand.RevokeRole.class,
+                () -> new AccessCommand.RevokeRole(name(User.NAME_MAX), name(Role.NAME_MAX)));
+        generate(AccessCommand.SetPassword.class, () -> new AccessCommand.SetPassword(name(User.NAME_MAX), password()));
+        generate(AccessCommand.RemoveUser.class, () -> new AccessCommand.RemoveUser(name(User.NAME_MAX)));
+    }
+
+    private Role role() {
+        return new Role(name(Role.NAME_MAX), many(this::permission));
+    }
+
+    private User user() {
+        return new User(name(User.NAME_MAX), many(() -> name(Role.NAME_MAX)), password());
+    }
+
+    private @Nullable PasswordHash password() {
+        return random.nextBoolean()
+                ? null
+                : new PasswordHash("pbkdf2-sha512:" + (1 + random.nextInt(1_000_000)) + ":" + "s".repeat(22) + "==:"
+                        + "h".repeat(43) + "=");
+    }
+
+    private Permission permission() {
+        EnumSet<Right> rights = EnumSet.of(oneOf(Right.values()), oneOf(Right.values()));
+        return new Permission(random.nextBoolean(), rights, oneOf("*", "app.*", "n", "z".repeat(64)), alphabet.path());
+    }
+
+    /** Of a user or role. */
+    private String name(int charsMax) {
+        return "n" + text(charsMax - 1);
     }
 
     /** Each kind of compare and of operation, at paths that are in no conflict. */
@@ -244,7 +303,7 @@ final class Generated {
 
     /** A request that may bear the command. */
     Request request(Command command) {
-        boolean open = command.isOfNoSession();
+        boolean open = !command.needsSession();
         boolean repeatable = open || command instanceof SessionCommand.Heartbeat;
         return new Request(
                 open ? 0 : 1 + random.nextLong(Long.MAX_VALUE),
@@ -274,12 +333,30 @@ final class Generated {
                 Query.Pool.class,
                 () -> new Query.Pool(namespace(), alphabet.path(), 1 + random.nextInt(Query.PAGE_MAX)));
         generate(Query.Settings.class, Query.Settings::new);
+        generate(Query.WhoAmI.class, Query.WhoAmI::new);
+        generate(Query.Users.class, () -> new Query.Users(name(User.NAME_MAX), 1 + random.nextInt(Query.PAGE_MAX)));
+        generate(Query.Roles.class, () -> new Query.Roles(name(Role.NAME_MAX), 1 + random.nextInt(Query.PAGE_MAX)));
+        generate(
+                Query.Explain.class,
+                () -> new Query.Explain(
+                        text(User.NAME_MAX),
+                        oneOf(Right.values()),
+                        namespace(),
+                        alphabet.path(),
+                        random.nextBoolean()));
+        generate(Query.Sessions.class, () -> new Query.Sessions(number(), 1 + random.nextInt(Query.PAGE_MAX)));
         generate(
                 Query.SessionTrace.class,
                 () -> new Query.SessionTrace(number() | 1, number(), 1 + random.nextInt(Query.PAGE_MAX)));
         generate(
                 Query.PrunePolicies.class,
                 () -> new Query.PrunePolicies(
+                        namespace(),
+                        random.nextBoolean() ? null : alphabet.path(),
+                        1 + random.nextInt(Query.PAGE_MAX)));
+        generate(
+                Query.Pools.class,
+                () -> new Query.Pools(
                         namespace(),
                         random.nextBoolean() ? null : alphabet.path(),
                         1 + random.nextInt(Query.PAGE_MAX)));
@@ -354,16 +431,22 @@ final class Generated {
                 Result.Pool.class,
                 () -> new Result.Pool(
                         revision(),
-                        random.nextBoolean()
-                                ? Optional.of(new Result.PoolView(
-                                        alphabet.path(), number(), random.nextBoolean(), number(), number(), number()))
-                                : Optional.empty(),
+                        random.nextBoolean() ? Optional.of(pool()) : Optional.empty(),
                         many(this::blocker),
                         many(() -> new Result.Waiting(blocker(), number(), many(this::blocker)))));
+        generate(Result.Pools.class, () -> new Result.Pools(revision(), many(this::pool), random.nextBoolean()));
+        generate(
+                Result.Sessions.class,
+                () -> new Result.Sessions(
+                        revision(),
+                        many(() -> new Result.SessionView(
+                                new Actor(text(10), number()), number(), number(), number(), number(), number())),
+                        random.nextBoolean()));
         generate(
                 Result.SessionTrace.class,
                 () -> new Result.SessionTrace(
                         revision(),
+                        number(),
                         new Actor(text(10), number()),
                         number(),
                         number(),
@@ -374,6 +457,7 @@ final class Generated {
                 Result.Locks.class,
                 () -> new Result.Locks(
                         revision(),
+                        number(),
                         many(this::blocker),
                         many(() -> new Result.Waiting(blocker(), number(), many(this::blocker))),
                         random.nextBoolean()));
@@ -383,6 +467,39 @@ final class Generated {
                         revision(),
                         many(() -> new Result.PolicyView(alphabet.path(), number(), random.nextBoolean())),
                         random.nextBoolean()));
+    }
+
+    private Result.PoolView pool() {
+        return new Result.PoolView(alphabet.path(), number(), random.nextBoolean(), number(), number(), number());
+    }
+
+    private void accessResults() {
+        generate(
+                Result.Identity.class,
+                () -> new Result.Identity(
+                        revision(),
+                        random.nextBoolean(),
+                        text(User.NAME_MAX),
+                        many(() -> name(Role.NAME_MAX)),
+                        random.nextBoolean()));
+        generate(
+                Result.Users.class,
+                () -> new Result.Users(
+                        revision(),
+                        many(() -> new Result.UserView(
+                                name(User.NAME_MAX),
+                                many(() -> name(Role.NAME_MAX)),
+                                random.nextBoolean(),
+                                random.nextBoolean())),
+                        random.nextBoolean()));
+        generate(Result.Roles.class, () -> new Result.Roles(revision(), many(this::role), random.nextBoolean()));
+        generate(
+                Result.Decision.class,
+                () -> new Result.Decision(
+                        revision(),
+                        random.nextBoolean(),
+                        text(Role.NAME_MAX),
+                        random.nextBoolean() ? permission() : null));
     }
 
     private void details() {
@@ -459,7 +576,7 @@ final class Generated {
     }
 
     private Actor actor() {
-        return new Actor(text(SessionCommand.NAME_MAX), number());
+        return new Actor(text(SessionCommand.NAME_MAX), number(), text(User.NAME_MAX), text(Role.NAME_MAX));
     }
 
     private LeaseId leaseId() {
@@ -495,6 +612,13 @@ final class Generated {
             many.add(one.get());
         }
         return many;
+    }
+
+    /** At least one. */
+    private <T> List<T> some(Supplier<T> one) {
+        List<T> some = many(one);
+        some.add(one.get());
+        return some;
     }
 
     @SafeVarargs

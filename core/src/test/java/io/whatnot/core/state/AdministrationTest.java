@@ -239,8 +239,7 @@ class AdministrationTest {
     void whatIsSaidToBeASettingOfRatesIsOne() {
         assertThat(Arrays.stream(Setting.values()).map(Setting::text)).containsAll(FeatureLevel.RATE_SETTINGS);
         for (String name : FeatureLevel.RATE_SETTINGS) {
-            assertThat(FeatureLevel.neededBy(
-                            new AdminCommand.ChangeSettings(List.of(new AdminCommand.Setting(name, 1)))))
+            assertThat(new AdminCommand.ChangeSettings(List.of(new AdminCommand.Setting(name, 1))).minLevel())
                     .isEqualTo(FeatureLevel.RATE_LIMITS);
         }
     }
@@ -293,7 +292,7 @@ class AdministrationTest {
     void whatABrokenDeadlineShouldHaveEndedIsEndedByRevoking() {
         granted(ann.lockFor(1_000, Target.element("/a")));
         LeaseId lease = ann.last();
-        machine.plant(state -> state.breakDeadline(LockExecutor.deadlineOf(requireNonNull(state.locks.lease(lease)))));
+        machine.plant(state -> state.breakDeadline(Leases.deadlineOf(requireNonNull(state.locks.lease(lease)))));
         machine.pass(2_000);
         assertThat(ann.holds(lease)).isTrue();
 
@@ -308,8 +307,7 @@ class AdministrationTest {
         granted(ann.lock(Target.element("/a")));
         queued(bob.lockWithin(1_000, Target.element("/a")));
         LeaseId request = bob.last();
-        machine.plant(
-                state -> state.breakDeadline(LockExecutor.deadlineOf(requireNonNull(state.locks.waiting(request)))));
+        machine.plant(state -> state.breakDeadline(Leases.deadlineOf(requireNonNull(state.locks.waiting(request)))));
         machine.pass(2_000);
         assertThat(bob.waitsWith(request)).isTrue();
 
@@ -324,7 +322,7 @@ class AdministrationTest {
         Client carl = machine.open("carl", 1_000);
         carl.putFor(500, "/c", "");
         machine.plant(state -> {
-            state.breakDeadline(SessionExecutor.deadlineOf(requireNonNull(state.sessions.get(carl.session()))));
+            state.breakDeadline(SessionRules.deadlineOf(requireNonNull(state.sessions.get(carl.session()))));
             state.breakDeadline(Deadline.ofElement(machine.now() + 500, "n", AbsolutePath.parse("/c")));
         });
         machine.pass(2_000);

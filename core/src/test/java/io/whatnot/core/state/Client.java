@@ -1,6 +1,7 @@
 package io.whatnot.core.state;
 
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.AccessCommand;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
@@ -9,17 +10,20 @@ import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.NamespaceCommand;
+import io.whatnot.core.model.Permission;
 import io.whatnot.core.model.PoolCommand;
 import io.whatnot.core.model.PruneCommand;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Right;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Transaction;
 import io.whatnot.core.model.Value;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A client with a session of a {@link Machine}. It numbers its requests, has had all earlier answers, and acts for one
@@ -305,6 +309,33 @@ public final class Client {
 
     public Result raiseLevel(int level) {
         return send(new AdminCommand.RaiseLevel(level));
+    }
+
+    // ---- as an administrator
+
+    /** Adds a permission to a role. */
+    public Result allow(String role, String path, Right... rights) {
+        return permit(role, true, path, rights);
+    }
+
+    /** Adds a permission that denies. */
+    public Result deny(String role, String path, Right... rights) {
+        return permit(role, false, path, rights);
+    }
+
+    private Result permit(String role, boolean allowed, String path, Right... rights) {
+        return send(new AccessCommand.AddPermission(
+                role, new Permission(allowed, Set.of(rights), namespace, AbsolutePath.parse(path))));
+    }
+
+    /** Gives a user a role. */
+    public Result grant(String user, String role) {
+        return send(new AccessCommand.GrantRole(user, role));
+    }
+
+    /** Takes a role from a user. */
+    public Result revokeRole(String user, String role) {
+        return send(new AccessCommand.RevokeRole(user, role));
     }
 
     public Result heartbeat() {

@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.Permission;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Role;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.model.SessionCommand;
+import io.whatnot.core.model.TokenKey;
+import io.whatnot.core.model.User;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -75,9 +79,45 @@ public final class Machine {
         return new Client(this, name, opened.session());
     }
 
+    /** Access control begins; there are an administrator, and others who may do nothing. */
+    public Machine controlAccess(String administrator, String... others) {
+        List<User> users = new ArrayList<>();
+        users.add(new User(administrator, List.of(Role.ADMINISTRATOR), null));
+        for (String other : others) {
+            users.add(new User(other, List.of(), null));
+        }
+        send(new Request(
+                0,
+                0,
+                0,
+                List.of(),
+                "",
+                new ClusterCommand.BeginAccess(
+                        List.of(new Role(Role.ADMINISTRATOR, List.of(Permission.EVERYTHING))),
+                        users,
+                        new TokenKey("A".repeat(43) + "="))));
+        return this;
+    }
+
+    /** A client that has shown to be a user opens a session; it calls itself by the user's name. */
+    public Client openAs(String user) {
+        Secret secret = new Secret(0, ++secrets);
+        return new Client(this, user, Answers.opened(openAs(user, secret)).session());
+    }
+
+    /** Somebody who has shown to be a user asks for a session. */
+    public Result openAs(String user, Secret secret) {
+        return open(secret, new SessionCommand.Open(secret, SESSION_TTL, user, user));
+    }
+
     /** Somebody asks for a session, by a secret of his own choice. */
     public Result open(Secret secret, long ttlMillis, String name) {
-        Result answer = send(new Request(0, 0, 0, List.of(), "", new SessionCommand.Open(secret, ttlMillis, name)));
+        return open(secret, new SessionCommand.Open(secret, ttlMillis, name));
+    }
+
+    private Result open(Secret secret, SessionCommand.Open command) {
+        String name = command.name();
+        Result answer = send(new Request(0, 0, 0, List.of(), "", command));
         if (answer instanceof Result.Opened opened) {
             names.put(opened.session(), name);
             secretsBySession.put(opened.session(), secret);
@@ -180,6 +220,11 @@ public final class Machine {
     /** What the latest entry tells clients unasked, in words. */
     public List<String> pushes() {
         return last.pushes().stream().map(words::push).toList();
+    }
+
+    /** The answer to a query of a user. */
+    public Result askAs(String user, Query query) {
+        return Queries.answer(machine.state(), query, Viewer.of(machine.state().access(), user));
     }
 
     /** The answer to a query. */

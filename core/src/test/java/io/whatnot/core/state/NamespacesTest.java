@@ -68,7 +68,7 @@ class NamespacesTest {
         assertThat(machine.ask(new Query.List("n", AbsolutePath.ROOT, true, true, AbsolutePath.ROOT, 10, 0)))
                 .isEqualTo(new Result.Page(revision(), List.of(), false, 0));
         assertThat(machine.ask(new Query.Locks("n", AbsolutePath.ROOT, Scope.PREFIX, 10)))
-                .isEqualTo(new Result.Locks(revision(), List.of(), List.of(), false));
+                .isEqualTo(new Result.Locks(revision(), machine.state().timeMillis, List.of(), List.of(), false));
 
         machine.with(Limits.namespacesByCommandAlone());
         refused(ErrorCode.NO_SUCH_NAMESPACE, machine.ask(new Query.Get("n", AbsolutePath.ROOT)));

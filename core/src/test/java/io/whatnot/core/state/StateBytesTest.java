@@ -10,6 +10,7 @@ import static io.whatnot.core.state.Answers.written;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Secret;
@@ -73,6 +74,17 @@ class StateBytesTest {
         refused(ErrorCode.RESOURCE_EXHAUSTED, bob.lock(Target.element("/l")));
         refused(ErrorCode.RESOURCE_EXHAUSTED, ann.in("other").createNamespace());
         refused(ErrorCode.RESOURCE_EXHAUSTED, machine.open(new Secret(7, 7), 10_000, "carl"));
+    }
+
+    /** Else nobody could make room when all clients are gone. */
+    @Test
+    void somebodyNewCanMakeRoomFromItsFeatureLevelOn() {
+        ann.put("/a", "x".repeat(5_000));
+        full();
+        machine.found(FeatureLevel.SESSIONS_WHEN_FULL);
+        Client carl = machine.open("carl");
+        deleted(carl.delete("/a"));
+        written(carl.put("/b", ""));
     }
 
     @Test

@@ -35,7 +35,7 @@ class TrackRecordTest {
 
         assertThat(code(talk.ask(bob, new LeaseCommand.Release(1)))).isEqualTo(ErrorCode.INVALID_ARGUMENT);
         assertThat(talk.send(bob, 1, "", acquire(A))).isInstanceOf(Result.Queued.class);
-        assertThat(SessionExecutor.require(talk.machine.state(), bob).ends()).isEmpty();
+        assertThat(talk.machine.state().sessions.require(bob).ends()).isEmpty();
     }
 
     @Test

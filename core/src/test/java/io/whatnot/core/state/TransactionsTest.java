@@ -345,7 +345,7 @@ class TransactionsTest {
     void oneThatThrowsInTheMiddleIsRolledBackWhole() {
         machine.plant(state -> {
             if (!state.elements.hasNamespace("n")) {
-                NamespaceExecutor.createIfMissing(new Step(state, new Step.Output()), "n");
+                Namespaces.createIfMissing(new Step(state, new Step.Output()), "n");
             }
             state.elements.put("n", path("/poison"), new Element(Value.NONE, 1, 1, 1, Actor.CLUSTER, 0, 0, 77));
         });
@@ -515,8 +515,7 @@ class TransactionsTest {
     void whatAnOperationOfANewerLevelNeedsIsNeededByTheTransaction() {
         Stream.of(put("/a", "1", Condition.PRESENT, 0), get("/a"))
                 .map(operation -> new Transaction("n", List.of(), List.of(operation), List.of()))
-                .forEach(transaction ->
-                        assertThat(FeatureLevel.neededBy(transaction)).isEqualTo(FeatureLevel.TRANSACTIONS));
+                .forEach(transaction -> assertThat(transaction.minLevel()).isEqualTo(FeatureLevel.TRANSACTIONS));
     }
 
     @Test

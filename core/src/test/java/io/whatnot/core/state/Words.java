@@ -126,7 +126,11 @@ public final class Words {
             return pool.pool().map(Words::pool).orElse("no pool")
                     + (pool.pool().isEmpty()
                             ? ""
-                            : "\n" + locks(new Result.Locks(pool.revision(), pool.held(), pool.waiting(), false)));
+                            : "\n" + locks(new Result.Locks(pool.revision(), 0, pool.held(), pool.waiting(), false)));
+        }
+        if (answer instanceof Result.Pools pools) {
+            return pools.pools().stream().map(Words::pool).collect(Collectors.joining("\n"))
+                    + (pools.more() ? "\nand more" : "");
         }
         if (answer instanceof Result.PrunePolicies policies) {
             return policies.policies().stream().map(Words::policy).collect(Collectors.joining("\n"))

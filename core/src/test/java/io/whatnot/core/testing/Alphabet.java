@@ -152,7 +152,10 @@ public final class Alphabet {
         AbsolutePath path = path();
         return switch (random.nextInt(11)) {
             case 10 -> new Query.PrunePolicies(namespace, oneIn(2) ? null : path, 1 + random.nextInt(5));
-            case 9 -> new Query.Pool(namespace, path, 1 + random.nextInt(10));
+            case 9 -> {
+                int limit = 1 + random.nextInt(10);
+                yield limit > 7 ? new Query.Pools(namespace, path, limit - 7) : new Query.Pool(namespace, path, limit);
+            }
             case 8 -> new Query.Settings();
             case 0 -> new Query.Namespaces();
             case 1 -> new Query.Get(namespace, path);

@@ -5,6 +5,7 @@ import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.state.Applied;
 import io.whatnot.core.state.Settings;
 import java.util.Comparator;
+import java.util.List;
 import java.util.OptionalLong;
 
 /** What makes the state machine and the reference model comparable. */
@@ -31,7 +32,7 @@ public final class Comparison {
                 limits.namespacesByUse());
     }
 
-    /** The same without the messages of refusals, which are for people. */
+    /** The same without the messages of refusals, which are for people, and without times, which are for metrics. */
     public static Applied withoutMessages(Applied applied) {
         return new Applied(
                 applied.timeMillis(),
@@ -41,7 +42,11 @@ public final class Comparison {
                 applied.pushes().stream()
                         .map(push -> new Applied.Push(push.id(), withoutMessage(push.result())))
                         .toList(),
-                applied.dropped());
+                applied.dropped(),
+                applied.accessChanges(),
+                applied.actors(),
+                List.of(),
+                List.of());
     }
 
     /** The same without the message of a refusal, without which of several deadlocks it names, and without the bytes of the state, which the model does not count. */

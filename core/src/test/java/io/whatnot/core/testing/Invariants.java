@@ -6,12 +6,14 @@ import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.state.Setting;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.access.Access;
 import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.lock.LockTrees;
 import io.whatnot.core.state.lock.Locks;
 import io.whatnot.core.state.lock.Owner;
 import io.whatnot.core.state.lock.Pools;
 import io.whatnot.core.state.lock.WaitingRequest;
+import io.whatnot.core.state.map.Edit;
 import io.whatnot.core.state.map.OrderedMap;
 import io.whatnot.core.state.session.KeptBytes;
 import io.whatnot.core.state.session.Session;
@@ -83,6 +85,7 @@ public final class Invariants {
             sessions++;
             checkSession(session.key(), session.value());
         }
+        checkAccess();
         bytes += 100L * state.reclaimedCount();
         if (state.isRecovering()) {
             noteDeadline(state.recoveringUntilMillis(), "the recovery");
@@ -287,6 +290,35 @@ public final class Invariants {
             ephemerals
                     .computeIfAbsent(element.ephemeralSession(), unknown -> new HashSet<>())
                     .add(new Session.Ephemeral(namespace, placed.path()));
+        }
+    }
+
+    // ---- users
+
+    /** What is counted is what there is; somebody may administer; and there is no session of anybody else. */
+    private void checkAccess() {
+        Access access = state.access();
+        Access anew = new Access(new Edit());
+        access.roles().forEach(role -> anew.putRole(role.value()));
+        access.accounts()
+                .forEach(account ->
+                        anew.putUser(account.value().user(), account.value().since()));
+        bytes += anew.bytes();
+        Require.that(
+                access.administrators() == anew.administrators(),
+                "there are",
+                anew.administrators(),
+                "administrators, but",
+                access.administrators(),
+                "are counted");
+        if (access.isOn()) {
+            Require.that(access.administrators() > 0, "nobody may administer the cluster");
+            state.sessions()
+                    .all()
+                    .forEach(session -> Require.that(
+                            access.account(session.value().actor().user()) != null || damaged.test(session.value()),
+                            session.value(),
+                            "is that of an unknown user"));
         }
     }
 

@@ -126,12 +126,28 @@ final class ReferencePools {
                         model.locks.position(request),
                         model.locks.inTheWay(request)))
                 .toList();
-        long used = used(pool.namespace, pool.path);
-        return new Result.Pool(
-                revision,
-                Optional.of(new Result.PoolView(pool.path, pool.size, pool.prefix, used, claims.size(), queue.size())),
-                held,
-                waiting);
+        return new Result.Pool(revision, Optional.of(view(pool)), held, waiting);
+    }
+
+    Result list(Query.Pools query) {
+        List<Result.PoolView> behind = all.stream()
+                .filter(pool -> pool.namespace.equals(query.namespace()))
+                .filter(pool -> query.after() == null || pool.path.compareTo(query.after()) > 0)
+                .sorted(Comparator.comparing(pool -> pool.path))
+                .map(this::view)
+                .toList();
+        int shown = Math.min(behind.size(), query.limit());
+        return new Result.Pools(new Revision(model.revision), behind.subList(0, shown), shown < behind.size());
+    }
+
+    private Result.PoolView view(Pool pool) {
+        return new Result.PoolView(
+                pool.path,
+                pool.size,
+                pool.prefix,
+                used(pool.namespace, pool.path),
+                claims(pool.namespace, pool.path).size(),
+                queue(pool.namespace, pool.path).size());
     }
 
     // ---- commands

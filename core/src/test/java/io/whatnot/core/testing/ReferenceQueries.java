@@ -61,6 +61,14 @@ final class ReferenceQueries {
                     ? model.pools.describe(pool)
                     : ReferenceModel.refused(ErrorCode.NO_SUCH_NAMESPACE);
         }
+        if (query instanceof Query.Sessions sessions) {
+            return sessions(sessions);
+        }
+        if (query instanceof Query.Pools pools) {
+            return isReadable(pools.namespace())
+                    ? model.pools.list(pools)
+                    : ReferenceModel.refused(ErrorCode.NO_SUCH_NAMESPACE);
+        }
         if (query instanceof Query.SessionTrace trace) {
             return trace(trace);
         }
@@ -158,9 +166,35 @@ final class ReferenceQueries {
                         model.locks.inTheWay(request))));
         return new Result.Locks(
                 revision,
+                model.now,
                 held.subList(0, Math.min(limit, held.size())),
                 waiting.subList(0, Math.min(limit, waiting.size())),
                 held.size() > limit || waiting.size() > limit);
+    }
+
+    private Result sessions(Query.Sessions query) {
+        List<ReferenceSession> rest = model.sessions.all.stream()
+                .filter(session -> session.id > query.after())
+                .sorted(Comparator.comparing(session -> session.id))
+                .toList();
+        return new Result.Sessions(
+                revision, rest.stream().limit(query.limit()).map(this::view).toList(), rest.size() > query.limit());
+    }
+
+    private Result.SessionView view(ReferenceSession session) {
+        return new Result.SessionView(
+                model.sessions.actor(session.id),
+                session.ttlMillis,
+                remainingMillis(session),
+                model.locks.leasesOf(session.id).size(),
+                model.locks.waiting.stream()
+                        .filter(request -> request.id().session() == session.id)
+                        .count(),
+                model.sessions.ephemerals(session.id));
+    }
+
+    private long remainingMillis(ReferenceSession session) {
+        return Math.max(0, session.deadlineMillis - model.now);
     }
 
     private Result trace(Query.SessionTrace query) {
@@ -188,9 +222,10 @@ final class ReferenceQueries {
         int shown = Math.min(all.size(), query.limit());
         return new Result.SessionTrace(
                 revision,
+                model.now,
                 model.sessions.actor(session.id),
                 session.ttlMillis,
-                Math.max(0, session.deadlineMillis - model.now),
+                remainingMillis(session),
                 all.subList(0, shown),
                 shown < all.size());
     }

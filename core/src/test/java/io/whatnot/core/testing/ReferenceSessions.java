@@ -87,9 +87,13 @@ final class ReferenceSessions {
                 .filter(request -> request.id().session() == session)
                 .mapToInt(request -> request.targets().size())
                 .sum();
-        long ephemerals = model.elements.all.stream()
+        return targets + awaited + (int) ephemerals(session);
+    }
+
+    /** How many elements end with a session. */
+    long ephemerals(long session) {
+        return model.elements.all.stream()
                 .filter(element -> element.ephemeralSession() == session)
                 .count();
-        return targets + awaited + (int) ephemerals;
     }
 }

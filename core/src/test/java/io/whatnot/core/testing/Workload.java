@@ -550,7 +550,11 @@ public final class Workload {
         if (oneIn(8) && !clients.isEmpty()) {
             Client client = clients.get(random.nextInt(clients.size()));
             long session = oneIn(10) || client.session == 0 ? 1 + random.nextLong(revision + 2) : client.session;
-            return new Query.SessionTrace(session, oneIn(2) ? 0 : random.nextInt(8), 1 + random.nextInt(6));
+            long after = oneIn(2) ? 0 : random.nextInt(8);
+            int limit = 1 + random.nextInt(6);
+            return limit > 4
+                    ? new Query.Sessions(after == 0 ? 0 : session, limit)
+                    : new Query.SessionTrace(session, after, limit);
         }
         return alphabet.query();
     }

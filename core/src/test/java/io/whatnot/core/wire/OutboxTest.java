@@ -9,10 +9,12 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Items of many threads get into one stream, packed, in order, and never two frames at once. */
@@ -24,7 +26,13 @@ final class OutboxTest {
         final List<List<String>> frames = Collections.synchronizedList(new ArrayList<>());
         final List<StreamFailure> failures = new ArrayList<>();
         volatile boolean ready = true;
+        volatile @Nullable Executor eventLoop;
         private volatile boolean sending;
+
+        @Override
+        public @Nullable Executor eventLoop() {
+            return eventLoop;
+        }
 
         @Override
         public boolean isReady() {
@@ -55,7 +63,8 @@ final class OutboxTest {
     private final Stream stream = new Stream();
     private final Deque<Runnable> tasks = new ArrayDeque<>();
 
-    private Outbox<String, List<String>> outbox(java.util.concurrent.Executor executor) {
+    private Outbox<String, List<String>> outbox(@Nullable Executor eventLoop) {
+        stream.eventLoop = eventLoop;
         return new Outbox<>(
                 stream,
                 batch -> {
@@ -65,8 +74,7 @@ final class OutboxTest {
                     return batch;
                 },
                 String::length,
-                ITEMS_MAX,
-                executor);
+                ITEMS_MAX);
     }
 
     private static List<String> numbers(int count) {
@@ -75,20 +83,32 @@ final class OutboxTest {
 
     @Test
     void whatIsAddedTogetherIsSentInAsFewFramesAsItFitsInto() {
-        outbox(Runnable::run).addAll(numbers(25));
+        outbox(null).addAll(numbers(25));
         assertThat(stream.frames).extracting(List::size).containsExactly(10, 10, 5);
         assertThat(stream.items()).isEqualTo(numbers(25));
     }
 
     @Test
     void anItemGoesOutAtOnceWhenTheStreamIsReady() {
-        Outbox<String, List<String>> outbox = outbox(Runnable::run);
+        Outbox<String, List<String>> outbox = outbox(null);
 
         outbox.add("a");
         outbox.add("b");
 
         assertThat(stream.frames).containsExactly(List.of("a"), List.of("b"));
         assertThat(outbox.bytes()).isZero();
+    }
+
+    @Test
+    void whatIsQueuedGoesOutWithWhatIsSentNext() {
+        Outbox<String, List<String>> outbox = outbox(null);
+
+        outbox.queue("a");
+        outbox.queue("b");
+        assertThat(stream.frames).isEmpty();
+        outbox.add("c");
+
+        assertThat(stream.frames).containsExactly(List.of("a", "b", "c"));
     }
 
     @Test
@@ -142,7 +162,7 @@ final class OutboxTest {
 
     @Test
     void whileTheStreamIsNotReadyItemsWaitAndAreCounted() {
-        Outbox<String, List<String>> outbox = outbox(Runnable::run);
+        Outbox<String, List<String>> outbox = outbox(null);
         stream.ready = false;
 
         outbox.add("four");
@@ -168,8 +188,7 @@ final class OutboxTest {
                     return batch;
                 },
                 String::length,
-                ITEMS_MAX,
-                Runnable::run);
+                ITEMS_MAX);
         self.add(outbox);
 
         outbox.add("first");
@@ -179,7 +198,7 @@ final class OutboxTest {
 
     @Test
     void aFrameThatCannotBeMadeEndsTheStreamAndNothingPilesUpBehindIt() {
-        Outbox<String, List<String>> outbox = outbox(Runnable::run);
+        Outbox<String, List<String>> outbox = outbox(null);
 
         outbox.add("bad");
         outbox.add("later");
@@ -193,7 +212,7 @@ final class OutboxTest {
 
     @Test
     void whenTheStreamIsOverWhatWaitsIsDroppedAndWhatIsAddedToo() {
-        Outbox<String, List<String>> outbox = outbox(Runnable::run);
+        Outbox<String, List<String>> outbox = outbox(null);
         stream.ready = false;
         numbers(100).forEach(outbox::add);
 

@@ -1,6 +1,7 @@
-package io.whatnot.node.rpc;
+package io.whatnot.node.access;
 
 import io.whatnot.core.wire.Endpoints;
+import io.whatnot.core.wire.Origin;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashSet;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,8 +36,25 @@ public final class NodeHosts {
         this.addresses = resolve();
     }
 
+    /** Where a connection comes from, by the address at its other end. */
+    Origin originOf(@Nullable InetAddress address) {
+        if (address == null) {
+            return Origin.ELSEWHERE;
+        }
+        if (address.isLoopbackAddress()) {
+            return Origin.HERE;
+        }
+        return contains(address) ? Origin.NODE : Origin.ELSEWHERE;
+    }
+
+    /** Whether a node is reached under that name. Looks nothing up. */
+    public boolean isOne(String host) {
+        return endpoints.get().stream()
+                .anyMatch(endpoint -> Endpoints.host(endpoint).equalsIgnoreCase(host));
+    }
+
     /** Whether that is the address of one; an address that is none yet may be one the next time. Never blocks. */
-    boolean contains(InetAddress address) {
+    private boolean contains(InetAddress address) {
         if (addresses.contains(address)) {
             return true;
         }
@@ -59,7 +78,10 @@ public final class NodeHosts {
             try {
                 found.addAll(Set.of(InetAddress.getAllByName(host)));
             } catch (UnknownHostException e) {
-                LOG.info("{} has no address now; administration that it passes on is refused here", host);
+                LOG.info(
+                        "the address of {} can't be found; this node refuses administration commands that it"
+                                + " forwards",
+                        host);
             }
         }
         return found;

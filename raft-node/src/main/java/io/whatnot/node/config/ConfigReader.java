@@ -3,8 +3,6 @@ package io.whatnot.node.config;
 import io.whatnot.core.engine.HeapBudget;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.node.config.NodeConfig.Member;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,10 +12,12 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Puts a configuration together from file, environment and flags, and finds everything that is wrong with it at once. */
@@ -35,9 +35,14 @@ public final class ConfigReader {
     private final List<String> problems = new ArrayList<>();
     private final Map<Setting, Raw> values = new EnumMap<>(Setting.class);
     private final List<YamlSettings.NodeEntry> nodeEntries = new ArrayList<>();
+    /** How to set what is missing, a format of its name and its variable. */
+    private final String howToSet;
+
     private boolean fresh;
 
-    private ConfigReader() {}
+    private ConfigReader(String howToSet) {
+        this.howToSet = howToSet;
+    }
 
     /**
      * The configuration that arguments and environment amount to.
@@ -46,13 +51,31 @@ public final class ConfigReader {
      * @throws ConfigException if anything is wrong, with all that is
      */
     public static NodeConfig read(List<String> arguments, Map<String, String> environment) throws ConfigException {
-        ConfigReader reader = new ConfigReader();
-        reader.readFile(arguments);
+        ConfigReader reader = new ConfigReader("Set it in the file, by --%s=... or by %s");
+        if (!reader.readFile(arguments)) {
+            throw new ConfigException(reader.problems); // all else that is missing may be in that file
+        }
         reader.readEnvironment(environment);
         reader.readFlags(arguments);
-        NodeConfig config = reader.check();
-        if (config == null || !reader.problems.isEmpty()) {
-            throw new ConfigException(reader.problems);
+        return reader.checked();
+    }
+
+    /**
+     * The configuration of a node inside an application.
+     *
+     * @param settings by their names in the file; {@code nodes} as in a flag
+     * @throws ConfigException if anything is wrong, with all that is
+     */
+    public static NodeConfig read(Map<String, String> settings) throws ConfigException {
+        ConfigReader reader = new ConfigReader("Call set(\"%s\", ...)");
+        settings.forEach((key, value) -> reader.set(key, value, "setting " + key));
+        return reader.checked();
+    }
+
+    private NodeConfig checked() throws ConfigException {
+        NodeConfig config = check();
+        if (config == null || !problems.isEmpty()) {
+            throw new ConfigException(problems);
         }
         return config;
     }
@@ -77,12 +100,15 @@ public final class ConfigReader {
 
     // ---- sources
 
-    private void readFile(List<String> arguments) {
+    private boolean readFile(List<String> arguments) {
+        boolean readable = true;
         for (String argument : arguments) {
             if (argument.startsWith("--config=")) {
-                YamlSettings.read(Path.of(argument.substring("--config=".length())), values, nodeEntries, problems);
+                Path file = Path.of(argument.substring("--config=".length()));
+                readable &= YamlSettings.read(file, values, nodeEntries, problems);
             }
         }
+        return readable;
     }
 
     private void readEnvironment(Map<String, String> environment) {
@@ -106,20 +132,23 @@ public final class ConfigReader {
             }
             int equals = argument.indexOf('=');
             if (!argument.startsWith("--") || equals < 0) {
-                problems.add(
-                        "argument \"" + argument + "\" is none that is known: write --NAME=VALUE, --fresh or --join");
+                problems.add("argument \"" + argument + "\" is invalid: write --NAME=VALUE, --fresh or --join");
                 continue;
             }
             String key = argument.substring(2, equals);
             if (key.equals("config")) {
                 continue;
             }
-            Setting setting = find(key);
-            if (setting == null) {
-                problems.add("flag --" + key + " sets nothing that is known" + nearest(key));
-            } else {
-                set(setting, new Raw(argument.substring(equals + 1), "flag --" + key));
-            }
+            set(key, argument.substring(equals + 1), "flag --" + key);
+        }
+    }
+
+    private void set(String key, String value, String origin) {
+        Setting setting = find(key);
+        if (setting == null) {
+            problems.add(origin + " is unknown" + nearest(key));
+        } else {
+            set(setting, new Raw(value, origin));
         }
     }
 
@@ -136,7 +165,7 @@ public final class ConfigReader {
             int equals = entry.indexOf('=');
             int slash = entry.indexOf('/', equals + 1);
             if (equals <= 0 || slash < 0) {
-                problems.add(raw.origin + ": \"" + entry + "\" is no node; write id=client/raft, as in"
+                problems.add(raw.origin + ": \"" + entry + "\" is not a node; write id=client/raft, as in"
                         + " n1=10.0.0.1:7400/10.0.0.1:7401");
                 continue;
             }
@@ -160,14 +189,15 @@ public final class ConfigReader {
         return Arrays.stream(Setting.values()).anyMatch(setting -> setting.key().startsWith(key + "."));
     }
 
-    /** The known name that is most like a wrong one. */
+    /** The known name that is most like a wrong one; of several, one of the same length. */
     static String nearest(String key) {
         return Arrays.stream(Setting.values())
                 .map(Setting::key)
-                .min(Comparator.comparingInt(known -> distance(known, key)))
+                .min(Comparator.<String>comparingInt(known -> distance(known, key))
+                        .thenComparingInt(known -> Math.abs(known.length() - key.length())))
                 .filter(known -> distance(known, key) <= 1 + key.length() / 3)
                 .map(known -> "; did you mean " + known + "?")
-                .orElse("; known are "
+                .orElse("; the settings are "
                         + String.join(
                                 ", ",
                                 Arrays.stream(Setting.values())
@@ -175,23 +205,26 @@ public final class ConfigReader {
                                         .toList()));
     }
 
-    /** Levenshtein's, ignoring case. */
-    private static int distance(String a, String b) {
-        int[] row = new int[b.length() + 1];
-        for (int j = 0; j <= b.length(); j++) {
-            row[j] = j;
-        }
+    /** How many letters have to be added, left out, replaced, or swapped with the next one; ignores case. */
+    private static int distance(String known, String key) {
+        String a = known.toLowerCase(Locale.ROOT);
+        String b = key.toLowerCase(Locale.ROOT);
+        int[] beforeLast = new int[b.length() + 1];
+        int[] last = IntStream.rangeClosed(0, b.length()).toArray();
         for (int i = 1; i <= a.length(); i++) {
-            int diagonal = row[0];
+            int[] row = new int[b.length() + 1];
             row[0] = i;
             for (int j = 1; j <= b.length(); j++) {
-                boolean same = Character.toLowerCase(a.charAt(i - 1)) == Character.toLowerCase(b.charAt(j - 1));
-                int next = Math.min(Math.min(row[j], row[j - 1]) + 1, diagonal + (same ? 0 : 1));
-                diagonal = row[j];
-                row[j] = next;
+                int replaced = last[j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
+                row[j] = Math.min(replaced, Math.min(last[j], row[j - 1]) + 1);
+                if (i > 1 && j > 1 && a.charAt(i - 1) == b.charAt(j - 2) && a.charAt(i - 2) == b.charAt(j - 1)) {
+                    row[j] = Math.min(row[j], beforeLast[j - 2] + 1);
+                }
             }
+            beforeLast = last;
+            last = row;
         }
-        return row[b.length()];
+        return last[b.length()];
     }
 
     // ---- checks
@@ -199,10 +232,10 @@ public final class ConfigReader {
     private @Nullable NodeConfig check() {
         for (Setting setting : Setting.values()) {
             if (setting.isRequired() && !values.containsKey(setting)) {
-                problems.add(setting.key() + " is not set: " + setting.meaning() + " Set it in the file, by --"
-                        + setting.key() + "=... or by " + setting.variable());
+                problems.add(setting.key() + " is not set: " + setting.meaning() + " "
+                        + howToSet.formatted(setting.key(), setting.variable()));
             } else if (EMPTY_IS_WRONG.contains(setting) && text(setting).isEmpty()) {
-                problems.add(origin(setting) + ": " + setting.key() + " is empty: " + setting.meaning() + " Give it a"
+                problems.add(origin(setting) + ": " + setting.key() + " is empty: " + setting.meaning() + " Set a"
                         + " value");
             }
         }
@@ -215,17 +248,26 @@ public final class ConfigReader {
                 .orElse(null);
         if (self == null && !node.isEmpty() && !nodes.isEmpty()) {
             problems.add(origin(Setting.NODE) + ": node is \"" + node + "\", but nodes has only "
-                    + nodes.stream().map(Member::id).toList() + "; use one of these, or add it there");
+                    + nodes.stream().map(Member::id).toList() + "; use one of these names, or add the node there");
         }
         Raw client = endpoint(Setting.LISTEN_CLIENT, self == null ? "" : self.client(), node);
         Raw raft = endpoint(Setting.LISTEN_RAFT, self == null ? "" : self.raft(), node);
         boolean both = values.containsKey(Setting.LISTEN_CLIENT) || values.containsKey(Setting.LISTEN_RAFT);
         if (both && !client.text.isEmpty() && client.text.equals(raft.text)) {
             problems.add(raft.origin + ": listen.client and listen.raft are both " + client.text
-                    + "; give each a port of its own");
+                    + "; give each its own port");
         }
-        checkLoopback(client, raft);
-        Path data = path();
+        Raw http = endpoint(Setting.LISTEN_HTTP, "", node);
+        if (!http.text.isEmpty() && (http.text.equals(client.text) || http.text.equals(raft.text))) {
+            problems.add(http.origin + ": listen.http is " + http.text
+                    + ", but the node already listens there for clients or nodes; give it its own port");
+        }
+        Path data = path(Setting.DATA);
+        NodeConfig.Tls tls = tls();
+        NodeConfig.Access access = access(tls != null);
+        if (tls == null || access == null) {
+            checkLoopback(client, raft, http);
+        }
         OptionalLong connectionsMax = number(Setting.CONNECTIONS_MAX);
         boolean queueLog = truth(Setting.QUEUE_LOG);
         OptionalLong electionTimeout = number(Setting.ELECTION_TIMEOUT);
@@ -238,15 +280,19 @@ public final class ConfigReader {
         OptionalLong digestEntries = number(Setting.DIGEST_ENTRIES);
         OptionalLong autopilotDead = number(Setting.AUTOPILOT_DEAD);
         boolean join = truth(Setting.JOIN);
-        if (join && nodes.size() == 1) {
-            problems.add(
-                    origin(Setting.JOIN) + ": join is true, but nodes has this node alone; add a member of the cluster"
-                            + " that it is to join");
+        NodeConfig.Gossip gossip = gossip(nodes);
+        if (join && gossip != null) {
+            problems.add(origin(Setting.JOIN)
+                    + ": join is true, and gossip.seeds is set: with gossip the node joins the cluster"
+                    + " automatically; remove join");
+        } else if (join && nodes.size() == 1) {
+            problems.add(origin(Setting.JOIN)
+                    + ": join is true, but nodes lists only this node; add a member of the cluster to join");
         }
         if (join && fresh) {
             problems.add(
-                    origin(Setting.JOIN) + ": join is true, and --fresh founds a new cluster: a node does the one or"
-                            + " the other; leave one of them out");
+                    origin(Setting.JOIN) + ": join is true, but --fresh creates a new cluster: a node can't do both;"
+                            + " remove one of them");
         }
         if (!text(Setting.LOG).matches("memory|rocksdb")) {
             problems.add(origin(Setting.LOG) + ": raft.log is \"" + text(Setting.LOG) + "\"; write memory or rocksdb");
@@ -257,8 +303,8 @@ public final class ConfigReader {
             problems.add(origin(Setting.LOG_BYTES_MAX) + ": raft.logBytesMax is " + logBytesMax.getAsLong()
                     + ", but must be at least three times raft.snapshotBytes, which is " + snapshotBytes.getAsLong()
                     + " ("
-                    + origin(Setting.SNAPSHOT_BYTES) + "), for the log is cut at the snapshot before the last; raise"
-                    + " the one or lower the other");
+                    + origin(Setting.SNAPSHOT_BYTES) + "), because the log contains the entries since the last but one"
+                    + " snapshot; raise raft.logBytesMax or lower raft.snapshotBytes");
         }
         if (!problems.isEmpty() || data == null) {
             return null;
@@ -269,7 +315,10 @@ public final class ConfigReader {
                 data,
                 client.text,
                 raft.text,
+                http.text.isEmpty() ? null : http.text,
                 nodes,
+                tls,
+                access,
                 (int) connectionsMax.orElseThrow(),
                 queueLog,
                 (int) electionTimeout.orElseThrow(),
@@ -279,9 +328,33 @@ public final class ConfigReader {
                 logBytesMax.orElseThrow(),
                 text(Setting.LOG).equals("rocksdb"),
                 digestEntries.orElseThrow(),
-                autopilotDead.orElseThrow(),
+                autopilotDead.orElseThrow() == 0 && gossip != null ? DEAD_MILLIS : autopilotDead.orElseThrow(),
+                gossip,
                 fresh,
                 join);
+    }
+
+    private NodeConfig.@Nullable Gossip gossip(List<Member> nodes) {
+        if (text(Setting.GOSSIP_SEEDS).isEmpty()) {
+            return null;
+        }
+        List<String> seeds = new ArrayList<>();
+        for (String seed : text(Setting.GOSSIP_SEEDS).split(",", -1)) {
+            String problem = Endpoints.problem(seed.strip());
+            if (problem != null) {
+                problems.add(origin(Setting.GOSSIP_SEEDS) + ": gossip.seeds: " + problem);
+            } else {
+                seeds.add(Endpoints.checked(seed.strip()));
+            }
+        }
+        if (nodes.size() > 1) {
+            problems.add(origin(Setting.GOSSIP_SEEDS) + ": gossip.seeds is set, but nodes lists "
+                    + nodes.stream().map(Member::id).toList()
+                    + ": with gossip, nodes must list only this node. Remove the others from nodes, or remove"
+                    + " gossip.seeds");
+        }
+        OptionalLong voters = number(Setting.GOSSIP_VOTERS);
+        return voters.isEmpty() ? null : new NodeConfig.Gossip(seeds, (int) voters.getAsLong());
     }
 
     private List<Member> checkNodes() {
@@ -293,7 +366,8 @@ public final class ConfigReader {
                 problems.add(entry.origin() + ": the node's id is \"" + entry.id() + "\"; " + NAME_RULE);
             }
             if (!ids.add(entry.id())) {
-                problems.add(entry.origin() + ": there are two nodes \"" + entry.id() + "\"; give each its own name");
+                problems.add(
+                        entry.origin() + ": two nodes have the id \"" + entry.id() + "\"; give each node its own id");
             }
             String client = shared(entry, entry.client(), endpoints);
             String raft = shared(entry, entry.raft(), endpoints);
@@ -306,8 +380,8 @@ public final class ConfigReader {
     private String shared(YamlSettings.NodeEntry entry, String text, Set<String> taken) {
         String problem = Endpoints.problem(text);
         if (problem == null && text.contains("%")) {
-            problem = "\"" + text + "\" has a zone, which names a network interface of one machine, and other machines"
-                    + " may call theirs something else; use an address without a zone, or a host name";
+            problem = "\"" + text + "\" has a zone, which is valid only on this machine; use an address without a zone,"
+                    + " or a host name";
         }
         if (problem != null) {
             problems.add(entry.origin() + ": node " + entry.id() + ": " + problem);
@@ -321,8 +395,13 @@ public final class ConfigReader {
         return endpoint;
     }
 
+    private static final int USER_NAME_MAX = 128;
+    /** Long enough for instances of an application that are replaced one after the other. */
+    private static final long DEAD_MILLIS = 600_000;
+
     private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,62}";
-    private static final String NAME_RULE = "a name is 1 to 63 of A-Z a-z 0-9 . _ - and starts with a letter or digit";
+    private static final String NAME_RULE =
+            "a name has 1 to 63 characters of A-Z a-z 0-9 . _ - and starts with a letter or digit";
 
     private String name(Setting setting) {
         String text = text(setting);
@@ -351,17 +430,97 @@ public final class ConfigReader {
         return new Raw(Endpoints.checked(text), origin(setting));
     }
 
-    /** Nobody is kept out of a node, so it listens to this machine alone unless somebody says that he knows. */
+    /** Without TLS or access control a node listens to this machine alone, unless somebody says that he knows. */
     private void checkLoopback(Raw... endpoints) {
         boolean insecure = truth(Setting.INSECURE);
         for (Raw raw : endpoints) {
             String endpoint = raw.text;
-            if (!insecure && !endpoint.isEmpty() && Endpoints.isOne(endpoint) && !isLoopback(endpoint)) {
-                problems.add(raw.origin + ": the node would listen at " + endpoint
-                        + ", which is not this machine alone, and nobody is"
-                        + " kept out of it: use 127.0.0.1 or [::1], or set insecure to true if its network is safe");
+            if (!insecure && !endpoint.isEmpty() && Endpoints.isOne(endpoint) && !Endpoints.isLoopback(endpoint)) {
+                problems.add(raw.origin + ": other machines can connect to " + endpoint
+                        + ", but the node does not have both TLS and access control. Set tls.certificate and"
+                        + " access.administrators (docs/security.md), or use 127.0.0.1 or [::1], or set insecure to true if"
+                        + " your network is closed to strangers");
             }
         }
+    }
+
+    /** All three files, or none. */
+    private NodeConfig.@Nullable Tls tls() {
+        List<Setting> files = List.of(Setting.TLS_CERTIFICATE, Setting.TLS_KEY, Setting.TLS_AUTHORITIES);
+        List<Setting> missing =
+                files.stream().filter(file -> text(file).isEmpty()).toList();
+        if (!text(Setting.TLS_CLIENTS).matches("optional|required")) {
+            problems.add(origin(Setting.TLS_CLIENTS) + ": tls.clients is \"" + text(Setting.TLS_CLIENTS)
+                    + "\"; write optional or required");
+        }
+        if (missing.size() == files.size()) {
+            if (text(Setting.TLS_CLIENTS).equals("required")) {
+                problems.add(origin(Setting.TLS_CLIENTS)
+                        + ": tls.clients is required, but tls.certificate, tls.key and tls.authorities are not set;"
+                        + " set them");
+            }
+            return null;
+        }
+        for (Setting file : missing) {
+            problems.add(file.key() + " is not set, but another file for TLS is: " + file.meaning()
+                    + " Set all three files, or none");
+        }
+        Path certificate = path(Setting.TLS_CERTIFICATE);
+        Path key = path(Setting.TLS_KEY);
+        Path authorities = path(Setting.TLS_AUTHORITIES);
+        if (certificate == null || key == null || authorities == null) {
+            return null;
+        }
+        return new NodeConfig.Tls(
+                certificate, key, authorities, text(Setting.TLS_CLIENTS).equals("required"));
+    }
+
+    private NodeConfig.@Nullable Access access(boolean hasTls) {
+        List<String> administrators = Arrays.stream(text(Setting.ADMINISTRATORS).split(",", -1))
+                .map(String::strip)
+                .filter(name -> !name.isEmpty())
+                .distinct()
+                .toList();
+        NodeConfig.Jwt jwt = jwt();
+        if (administrators.isEmpty()) {
+            for (Setting other : List.of(Setting.PASSWORD_FILE, Setting.JWT_KEYS, Setting.AUDIT_LOG)) {
+                if (!text(other).isEmpty()) {
+                    problems.add(origin(other) + ": " + other.key()
+                            + " is set, but access control is disabled: also set " + Setting.ADMINISTRATORS.key()
+                            + " to the first administrators");
+                }
+            }
+            return null;
+        }
+        for (String name : administrators) {
+            if (name.length() > USER_NAME_MAX) {
+                problems.add(origin(Setting.ADMINISTRATORS) + ": the user \"" + name + "\" has " + name.length()
+                        + " characters; a name has at most " + USER_NAME_MAX);
+            }
+        }
+        if (!hasTls) {
+            problems.add(origin(Setting.ADMINISTRATORS)
+                    + ": access.administrators is set, but tls.certificate is not: without TLS, others could"
+                    + " read passwords and"
+                    + " tokens on the network; see docs/security.md");
+        }
+        return new NodeConfig.Access(administrators, path(Setting.PASSWORD_FILE), jwt, path(Setting.AUDIT_LOG));
+    }
+
+    /** All three settings, or none. */
+    private NodeConfig.@Nullable Jwt jwt() {
+        List<Setting> all = List.of(Setting.JWT_KEYS, Setting.JWT_ISSUER, Setting.JWT_AUDIENCE);
+        List<Setting> missing =
+                all.stream().filter(setting -> text(setting).isEmpty()).toList();
+        Path keys = path(Setting.JWT_KEYS);
+        if (missing.size() == all.size()) {
+            return null;
+        }
+        for (Setting setting : missing) {
+            problems.add(setting.key() + " is not set, but another setting for JSON Web Tokens is: " + setting.meaning()
+                    + " Set all three, or none");
+        }
+        return keys == null ? null : new NodeConfig.Jwt(keys, text(Setting.JWT_ISSUER), text(Setting.JWT_AUDIENCE));
     }
 
     private boolean truth(Setting setting) {
@@ -372,19 +531,11 @@ public final class ConfigReader {
         return text.equals("true");
     }
 
-    private static boolean isLoopback(String endpoint) {
+    private @Nullable Path path(Setting setting) {
         try {
-            return InetAddress.getByName(Endpoints.host(endpoint)).isLoopbackAddress();
-        } catch (UnknownHostException e) {
-            return false;
-        }
-    }
-
-    private @Nullable Path path() {
-        try {
-            return text(Setting.DATA).isEmpty() ? null : Path.of(text(Setting.DATA));
+            return text(setting).isEmpty() ? null : Path.of(text(setting));
         } catch (InvalidPathException e) {
-            problems.add(origin(Setting.DATA) + ": data is no path: " + e.getMessage());
+            problems.add(origin(setting) + ": " + setting.key() + " is not a path: " + e.getMessage());
             return null;
         }
     }

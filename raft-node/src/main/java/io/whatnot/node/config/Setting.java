@@ -11,89 +11,142 @@ import org.jspecify.annotations.Nullable;
  * underscores, after {@code WHATNOT_}, the environment variable. A flag wins over the environment, that over the file.
  */
 enum Setting {
-    CLUSTER("cluster", "whatnot", "The cluster's name. Nodes and clients of another are turned away."),
-    NODE("node", null, "This node's name, one of those under nodes."),
-    DATA("data", null, "A folder of this node's own, for the little that has to survive a restart."),
-    LISTEN_CLIENT("listen.client", "", "Where this node listens for clients, host:port. Default: as under nodes."),
-    LISTEN_RAFT("listen.raft", "", "Where this node listens for the other nodes, host:port. Default: as under nodes."),
+    CLUSTER("cluster", "whatnot", "The name of the cluster. A node refuses clients and nodes of other clusters."),
+    NODE("node", null, "The name of this node: one of the ids under nodes."),
+    DATA("data", null, "The data folder of this node. It must survive restarts."),
+    LISTEN_CLIENT(
+            "listen.client",
+            "",
+            "The address at which this node listens for clients, host:port. Default: the client"
+                    + " endpoint under nodes."),
+    LISTEN_RAFT(
+            "listen.raft",
+            "",
+            "The address at which this node listens for other nodes, host:port. Default: the raft"
+                    + " endpoint under nodes."),
+    LISTEN_HTTP(
+            "listen.http",
+            "",
+            "The address for health checks, metrics and the console, host:port. Default: no HTTP port."),
     NODES(
             "nodes",
             null,
-            "The nodes that found the cluster: id, client and raft (host:port each). In a flag or the environment:"
-                    + " id=client/raft,id=client/raft,..."),
+            "The nodes that form the cluster at its first start: id, client and raft (host:port"
+                    + " each). In a flag or variable: id=client/raft,id=client/raft,..."),
     INSECURE(
             "insecure",
             "false",
-            "Must be true for a node to listen anywhere but on loopback: nobody who reaches it is kept out."),
+            "Allows the node to accept connections from other machines without TLS and access control."),
+    TLS_CERTIFICATE("tls.certificate", "", "A PEM file with this node's certificate. Enables TLS for all connections."),
+    TLS_KEY("tls.key", "", "A PEM file with the private key of this certificate, as PKCS #8 without a password."),
+    TLS_AUTHORITIES(
+            "tls.authorities", "", "A PEM file with the certificates of the authorities for nodes and clients."),
+    TLS_CLIENTS(
+            "tls.clients",
+            "optional",
+            "Whether clients need a certificate of these authorities: optional or required."),
+    ADMINISTRATORS(
+            "access.administrators",
+            "",
+            "The first administrators, separated by commas. Enables access control: unknown users"
+                    + " have no access. Needs TLS. The same on all nodes."),
+    PASSWORD_FILE(
+            "access.passwordFile",
+            "",
+            "A file with the first password of these administrators in its first line. Not needed if"
+                    + " they have certificates."),
+    JWT_KEYS(
+            "access.jwtKeys",
+            "",
+            "A file with the public keys (JWK set) of your issuer of JSON Web Tokens. The node reads"
+                    + " it again when it changes."),
+    JWT_ISSUER("access.jwtIssuer", "", "The issuer of the tokens: their claim iss."),
+    JWT_AUDIENCE("access.jwtAudience", "", "The audience of the tokens: their claim aud."),
+    AUDIT_LOG(
+            "access.auditLog",
+            "",
+            "The file for the audit log, in JSON lines. FILE.0 is the newest of ten files of up to 64 MiB."),
     CONNECTIONS_MAX(
             "connectionsMax",
             "10000",
-            "The most connections of clients at once; more are refused.",
+            "The maximum number of client connections. The node refuses further ones.",
             10,
             1_000_000,
             Unit.CONNECTIONS),
-    QUEUE_LOG(
-            "queueLog",
-            "false",
-            "Whether this node writes every step of every queue of locks and claims to its log, as whatnot.queue."),
+    QUEUE_LOG("queueLog", "false", "Logs every step of every queue of locks and claims, by the logger whatnot.queue."),
     ELECTION_TIMEOUT(
             "raft.electionTimeoutMillis",
             "1000",
-            "After so long without a word from its leader a node asks the others to elect a new one.",
+            "If a node does not hear from its leader for this time, it starts an election. The same on all nodes.",
             50,
             60_000,
             Unit.MILLIS),
     ELECTION_DELAY(
             "raft.electionDelayMillisMax",
             "1000",
-            "Each node waits up to so much longer, at random, so that two nodes rarely ask for votes at once.",
+            "The maximum random delay before an election, so that nodes rarely ask for votes at the same time.",
             1,
             60_000,
             Unit.MILLIS),
     LOG(
             "raft.log",
             "memory",
-            "Where the log is: memory, or rocksdb for log and snapshots on disk, so that the state outlives all"
-                    + " nodes."),
+            "Where the log and snapshots are: memory, or rocksdb for the disk. On disk, the data"
+                    + " survives a stop of all nodes."),
     SNAPSHOT_ENTRIES(
             "raft.snapshotEntries",
             "100000",
-            "After so many entries the log is cut by a snapshot.",
+            "The node writes a snapshot after this number of entries.",
             100,
             Integer.MAX_VALUE,
             Unit.ENTRIES),
     SNAPSHOT_BYTES(
             "raft.snapshotBytes",
             "0",
-            "Or after about so many bytes of them. 0 stands for a thirty-second of the heap, at most 64 MiB.",
+            "The node also writes a snapshot after about this size of entries. 0 means 1/32 of the heap, at most 64 MiB.",
             1 << 16,
             1L << 40,
             Unit.BYTES),
     LOG_BYTES_MAX(
             "raft.logBytesMax",
             "0",
-            "With more than about so many bytes in the log no requests are taken but those that make room. At least"
-                    + " three times raft.snapshotBytes. 0 stands for an eighth of the heap, at most 512 MiB.",
+            "The approximate maximum size of the log. Above it, the leader accepts only requests that"
+                    + " free resources or keep sessions alive. At least three times raft.snapshotBytes. 0 means"
+                    + " 1/8 of the heap, at most 512 MiB.",
             1 << 20,
             1L << 40,
             Unit.BYTES),
     DIGEST_ENTRIES(
             "raft.digestEntries",
             "100000",
-            "After so many entries the nodes compare their states, and one that differs from a majority stops. The"
-                    + " same on all nodes.",
+            "The nodes compare their states after this number of entries. A node that differs from"
+                    + " the majority stops. The same on all nodes.",
             100,
             Integer.MAX_VALUE,
             Unit.ENTRIES),
     JOIN(
             "join",
             "false",
-            "Must be true for a node that comes to a cluster that is there, with an empty data folder, rather than"
-                    + " found one: it waits until it is added. --join is short for it."),
+            "Set to true for a new node that joins an existing cluster. Needs an empty data folder."
+                    + " --join is short for --join=true."),
+    GOSSIP_SEEDS(
+            "gossip.seeds",
+            "",
+            "The endpoints of some other nodes, host:port, separated by commas. The node finds all"
+                    + " others through them. The first seed creates the cluster, and must be the same on all"
+                    + " nodes."),
+    GOSSIP_VOTERS(
+            "gossip.voters",
+            "3",
+            "The number of voters; further nodes are learners. The same on all nodes.",
+            1,
+            9,
+            Unit.NODES),
     AUTOPILOT_DEAD(
             "autopilot.deadAfterMillis",
             "0",
-            "A voter that has not answered for so long is replaced by a learner that has caught up; 0: never.",
+            "After this time without an answer, a voter is replaced by a learner. 0 means never, or"
+                    + " ten minutes with gossip.seeds.",
             0,
             86_400_000,
             Unit.MILLIS);
@@ -101,6 +154,7 @@ enum Setting {
     /** What a number counts, and what may be written behind it to count in larger steps. */
     enum Unit {
         CONNECTIONS("connections", ""),
+        NODES("nodes", ""),
         ENTRIES("entries", ""),
         MILLIS("milliseconds", "ms, s or min"),
         BYTES("bytes", "KiB, MiB or GiB");
@@ -116,7 +170,7 @@ enum Setting {
         /** How many of it a step is; 0 if there is none of that name. */
         private long step(String name) {
             return switch (this) {
-                case CONNECTIONS, ENTRIES -> 0;
+                case CONNECTIONS, NODES, ENTRIES -> 0;
                 case MILLIS ->
                     switch (name) {
                         case "ms" -> 1;
@@ -156,7 +210,7 @@ enum Setting {
         /** For people: what to write. */
         String rule() {
             return "a whole number of " + unit.plural + " from " + min + " to " + max
-                    + (unit.steps.isEmpty() ? "" : ", or one with " + unit.steps + " behind it");
+                    + (unit.steps.isEmpty() ? "" : "; you can add the unit " + unit.steps);
         }
     }
 

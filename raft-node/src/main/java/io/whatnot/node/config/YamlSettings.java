@@ -53,37 +53,41 @@ final class YamlSettings {
         this.problems = problems;
     }
 
-    static void read(Path file, Map<Setting, Raw> values, List<NodeEntry> nodes, List<String> problems) {
+    /** Reads a file. Returns false if nothing in it could be read, because it is missing or no YAML. */
+    static boolean read(Path file, Map<Setting, Raw> values, List<NodeEntry> nodes, List<String> problems) {
         String text;
         try {
             text = Files.readString(file, StandardCharsets.UTF_8);
         } catch (NoSuchFileException e) {
-            problems.add(file + " is not there; name another file with --config=");
-            return;
+            problems.add(file + " does not exist; set the right file with --config=");
+            return false;
         } catch (IOException e) {
-            problems.add(file + " can't be read: " + e + "; name another file with --config=");
-            return;
+            problems.add(file + " can't be read: " + e + "; correct it, or set another file with --config=");
+            return false;
         }
         LoadSettings load = LoadSettings.builder().setLabel(file.toString()).build();
         try {
             Optional<Mark> tooDeep = tooDeep(new Parse(load).parseString(text));
             if (tooDeep.isPresent()) {
-                problems.add(file + line(tooDeep.get()) + ": more than " + DEPTH_MAX + " lists and sections within each"
-                        + " other; nothing that can be set is so deep");
-                return;
+                problems.add(file + line(tooDeep.get()) + ": more than " + DEPTH_MAX + " nested lists and sections;"
+                        + " no setting is nested so deeply");
+                return false;
             }
             new Compose(load)
                     .composeString(text)
                     .ifPresent(node -> new YamlSettings(file, values, nodes, problems).read(node, ""));
+            return true;
         } catch (MarkedYamlEngineException e) {
-            problems.add(file + e.getProblemMark().map(YamlSettings::line).orElse("") + ": no YAML from here on: "
-                    + e.getProblem() + "; mend the line, or the one before it");
+            problems.add(file + e.getProblemMark().map(YamlSettings::line).orElse("") + ": invalid YAML: "
+                    + e.getProblem() + "; correct this line or the line before it");
         } catch (YamlEngineException e) {
-            problems.add(file + " is no YAML: " + String.valueOf(e.getMessage()).replace('\n', ' '));
+            problems.add(
+                    file + " is not YAML: " + String.valueOf(e.getMessage()).replace('\n', ' '));
         } catch (IllegalArgumentException e) {
             // What the parser lets through of an escape that is cut short.
-            problems.add(file + " is no YAML: an escape such as \\u0041 in it is none: " + e.getMessage());
+            problems.add(file + " is not YAML: it has an invalid escape sequence like \\u0041: " + e.getMessage());
         }
+        return false;
     }
 
     /** Where it becomes too deep for what reads it by recursion; nothing if it never does. */
@@ -101,23 +105,24 @@ final class YamlSettings {
 
     private void read(Node node, String prefix) {
         if (!(node instanceof MappingNode mapping)) {
-            problems.add(origin(node) + ": expected names and values" + (prefix.isEmpty() ? "" : " under " + prefix));
+            problems.add(
+                    origin(node) + ": write settings as NAME: VALUE" + (prefix.isEmpty() ? "" : ", under " + prefix));
             return;
         }
         if (node.isRecursive()) {
-            problems.add(origin(node) + ": this is a part of itself; write it out");
+            problems.add(origin(node) + ": this value contains itself by an alias; remove the alias");
             return;
         }
         if (!read.add(node)) {
             // Twice as much with each level, if there are two of the same on each.
-            problems.add(origin(node) + ": this is here more than once, by an alias; write it out");
+            problems.add(origin(node) + ": this value is used several times by an alias; write it out each time");
             return;
         }
         for (NodeTuple tuple : mapping.getValue()) {
             String name = text(tuple.getKeyNode());
             String key = prefix + name;
             if (!seen.add(key)) {
-                problems.add(origin(tuple.getKeyNode()) + ": " + key + " is set twice; leave one");
+                problems.add(origin(tuple.getKeyNode()) + ": " + key + " is set twice; remove one");
             }
             Setting setting = ConfigReader.find(key);
             if (setting == Setting.NODES) {
@@ -125,30 +130,30 @@ final class YamlSettings {
             } else if (setting != null && tuple.getValueNode() instanceof ScalarNode scalar) {
                 values.put(setting, new Raw(scalar.getValue(), origin(scalar)));
             } else if (setting != null) {
-                problems.add(origin(tuple.getValueNode()) + ": " + key + " is to be a single value");
+                problems.add(origin(tuple.getValueNode()) + ": " + key + " must be a single value");
             } else if (tuple.getValueNode() instanceof MappingNode below
                     && (below.isRecursive() || !below.getValue().isEmpty())) {
                 read(below, key + ".");
             } else if (!ConfigReader.isSection(key) || !isEmpty(tuple.getValueNode())) {
-                problems.add(origin(tuple.getKeyNode()) + ": " + key + " is nothing that can be set"
-                        + ConfigReader.nearest(key));
+                problems.add(
+                        origin(tuple.getKeyNode()) + ": " + key + " is an unknown setting" + ConfigReader.nearest(key));
             }
         }
     }
 
     private void readNodes(Node node) {
         if (!(node instanceof SequenceNode sequence)) {
-            problems.add(origin(node) + ": nodes is to be a list of entries with id, client and raft");
+            problems.add(origin(node) + ": nodes must be a list of entries with id, client and raft");
             return;
         }
         values.put(Setting.NODES, new Raw("", origin(node)));
         nodes.clear(); // those of another file
         if (sequence.getValue().isEmpty()) {
-            problems.add(origin(node) + ": nodes is empty; write at least this node itself");
+            problems.add(origin(node) + ": nodes is empty; add at least this node");
         }
         for (Node entry : sequence.getValue()) {
             if (!(entry instanceof MappingNode mapping)) {
-                problems.add(origin(entry) + ": a node is to have id, client and raft");
+                problems.add(origin(entry) + ": a node must have id, client and raft");
                 continue;
             }
             checkFields(mapping);
@@ -156,7 +161,7 @@ final class YamlSettings {
             String client = field(mapping, "client");
             String raft = field(mapping, "raft");
             if (id == null || client == null || raft == null) {
-                problems.add(origin(entry) + ": a node has to have all of id, client and raft");
+                problems.add(origin(entry) + ": a node must have id, client and raft");
             } else {
                 nodes.add(new NodeEntry(id, client, raft, origin(entry)));
             }
@@ -176,10 +181,10 @@ final class YamlSettings {
         for (NodeTuple tuple : entry.getValue()) {
             String name = text(tuple.getKeyNode());
             if (!FIELDS.contains(name)) {
-                problems.add(origin(tuple.getKeyNode()) + ": a node has id, client and raft, and no " + name
-                        + "; leave it out");
+                problems.add(origin(tuple.getKeyNode()) + ": a node has only id, client and raft, not " + name
+                        + "; remove it");
             } else if (!names.add(name)) {
-                problems.add(origin(tuple.getKeyNode()) + ": " + name + " is set twice; leave one");
+                problems.add(origin(tuple.getKeyNode()) + ": " + name + " is set twice; remove one");
             }
         }
     }

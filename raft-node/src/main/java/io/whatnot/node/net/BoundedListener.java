@@ -1,13 +1,19 @@
 package io.whatnot.node.net;
 
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,10 +32,18 @@ public final class BoundedListener implements AutoCloseable {
     /** A connection that has said nothing for so long is asked whether it lives, and closed after as long again. */
     private static final long KEEP_ALIVE_SECONDS = 5;
 
+    /** Whoever connects and does not begin to talk is closed after so long. */
+    private static final long HANDSHAKE_SECONDS_MAX = 10;
+
     private final String whose;
     private final int connectionsMax;
+    private final int connectionsMaxOfAddress;
     private final Runnable refused;
     private final AtomicInteger connections = new AtomicInteger();
+    private final Map<SocketAddress, Channel> channels = new ConcurrentHashMap<>();
+    /** How many of them there are from each address. */
+    private final Map<InetAddress, Integer> byAddress = new ConcurrentHashMap<>();
+
     private final AtomicLong warnNanos = new AtomicLong(System.nanoTime() - WARN_NANOS);
     private final EventLoopGroup acceptors;
     private final EventLoopGroup workers;
@@ -39,10 +53,12 @@ public final class BoundedListener implements AutoCloseable {
      *
      * @param whose whose connections these are, for logs and threads' names
      * @param connectionsMax the most connections at once
+     * @param connectionsMaxOfAddress the most from one address
      * @param refused told of each that was closed for being one too many
      */
-    public BoundedListener(String whose, int connectionsMax, Runnable refused) {
+    public BoundedListener(String whose, int connectionsMax, int connectionsMaxOfAddress, Runnable refused) {
         this.whose = whose;
+        this.connectionsMaxOfAddress = connectionsMaxOfAddress;
         this.connectionsMax = connectionsMax;
         this.refused = refused;
         this.acceptors = new MultiThreadIoEventLoopGroup(
@@ -56,15 +72,29 @@ public final class BoundedListener implements AutoCloseable {
         return server.channelFactory(Acceptor::new)
                 .bossEventLoopGroup(acceptors)
                 .workerEventLoopGroup(workers)
+                .handshakeTimeout(HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS)
                 .permitKeepAliveTime(1, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
     }
 
+    /** A server of another protocol than gRPC's that listens by this. */
+    public ServerBootstrap bootstrap() {
+        return new ServerBootstrap().channelFactory(Acceptor::new).group(acceptors, workers);
+    }
+
     /** How many connections there are. */
     public int connections() {
         return connections.get();
+    }
+
+    /** Closes the connection with that address at its other end, if there is one, and forgets what was to be sent. */
+    public void disconnect(SocketAddress remote) {
+        Channel channel = channels.get(remote);
+        if (channel != null) {
+            channel.close();
+        }
     }
 
     /** Lets go of its threads; to be called when its server is closed. */
@@ -76,18 +106,38 @@ public final class BoundedListener implements AutoCloseable {
 
     /** Whether one more is let in. */
     private boolean admits(Channel channel) {
-        if (connections.incrementAndGet() <= connectionsMax) {
-            channel.closeFuture().addListener(closed -> connections.decrementAndGet());
+        SocketAddress remote = channel.remoteAddress();
+        if (remote == null) { // gone already
+            return false;
+        }
+        InetAddress address = ((InetSocketAddress) remote).getAddress();
+        int ofAddress = byAddress.merge(address, 1, Integer::sum);
+        if (connections.incrementAndGet() <= connectionsMax && ofAddress <= connectionsMaxOfAddress) {
+            channels.put(remote, channel);
+            channel.closeFuture().addListener(closed -> {
+                channels.remove(remote, channel);
+                leave(address);
+            });
             return true;
         }
-        connections.decrementAndGet();
+        leave(address);
         refused.run();
         long now = System.nanoTime();
         long last = warnNanos.get();
         if (now - last >= WARN_NANOS && warnNanos.compareAndSet(last, now)) {
-            LOG.warn("there are {} connections of {}, as many as may be; more are refused", connectionsMax, whose);
+            LOG.warn(
+                    "refused a connection of {} from {}: there can be at most {} connections, and at most {} from one address",
+                    whose,
+                    address.getHostAddress(),
+                    connectionsMax,
+                    connectionsMaxOfAddress);
         }
         return false;
+    }
+
+    private void leave(InetAddress address) {
+        connections.decrementAndGet();
+        byAddress.computeIfPresent(address, (same, count) -> count == 1 ? null : count - 1);
     }
 
     private final class Acceptor extends NioServerSocketChannel {

@@ -1,9 +1,13 @@
 package io.whatnot.node.net;
 
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NegotiationType;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.util.internal.ThreadExecutorMap;
 import io.whatnot.core.wire.Endpoints;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** Channels to the other nodes. */
 public final class PeerChannels {
@@ -14,13 +18,22 @@ public final class PeerChannels {
 
     private PeerChannels() {}
 
-    /** A channel to {@code host:port} that calls back on its event loop. */
+    /** A channel to {@code host:port} in plain text, that calls back on its event loop. */
     public static ManagedChannel open(String endpoint) {
-        return NettyChannelBuilder.forTarget(Endpoints.target(endpoint))
-                .negotiationType(NegotiationType.PLAINTEXT)
+        return open(endpoint, InsecureChannelCredentials.create());
+    }
+
+    /** The same, secured by what is given. */
+    public static ManagedChannel open(String endpoint, ChannelCredentials credentials) {
+        return NettyChannelBuilder.forTarget(Endpoints.target(endpoint), credentials)
                 .maxInboundMessageSize(FRAME_BYTES_MAX)
                 .flowControlWindow(WINDOW_BYTES)
                 .directExecutor()
                 .build();
+    }
+
+    /** The event loop that the current thread belongs to; null if it belongs to none. */
+    public static @Nullable Executor callingLoop() {
+        return ThreadExecutorMap.currentExecutor();
     }
 }

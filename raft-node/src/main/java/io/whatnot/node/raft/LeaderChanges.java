@@ -33,7 +33,8 @@ final class LeaderChanges {
             return null;
         }
         changes.clear();
-        return "The leader changed " + MANY + " times in the last minute. If the machines are busy, raise"
-                + " raft.electionTimeoutMillis (now " + electionTimeoutMillis + ") on all nodes.";
+        return "The leader changed " + MANY
+                + " times in the last minute. If the machines are busy, raise raft.electionTimeoutMillis (now "
+                + electionTimeoutMillis + ") on all nodes.";
     }
 }

@@ -17,13 +17,21 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.UnsupportedLevelException;
+import io.whatnot.node.raft.log.DataFolder;
+import io.whatnot.node.raft.log.LostState;
+import io.whatnot.node.raft.log.MetadataStorage;
+import io.whatnot.node.raft.log.SizedLogStorage;
+import io.whatnot.node.raft.log.SnapshotFiles;
+import io.whatnot.node.raft.recovery.Elections;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,12 +48,13 @@ final class LogStateMachine extends StateMachineAdapter {
     private final FatalError fatal;
     private final DataFolder folder;
     private final MetadataStorage metadata;
-    private final Amnesia amnesia;
+    private final LostState lostState;
     private final Elections elections;
     private final String self;
     private final ReplicaDigests digests;
     private final int levelMax;
     private final LeaderChanges changes;
+    private final CommitNotices notices;
     private final AtomicBoolean snapshotUnderWay = new AtomicBoolean();
     /** Held while it is told who leads, by JRaft's thread or by who has learned where the leader is. */
     private final Object leadership = new Object();
@@ -60,6 +69,8 @@ final class LogStateMachine extends StateMachineAdapter {
     private volatile long appliedIndex;
     private volatile long snapshotIndex;
     private volatile long bytesAfterSnapshot;
+    private final AtomicLong snapshotCount = new AtomicLong();
+    private volatile long snapshotMillis;
 
     LogStateMachine(
             ReplicatedLog.Listener listener,
@@ -68,12 +79,13 @@ final class LogStateMachine extends StateMachineAdapter {
             Executor snapshots,
             FatalError fatal,
             DataFolder folder,
-            Amnesia amnesia,
+            LostState lostState,
             Elections elections,
             String self,
             ReplicaDigests digests,
             int levelMax,
-            LeaderChanges changes) {
+            LeaderChanges changes,
+            CommitNotices notices) {
         this.listener = listener;
         this.clientEndpoint = clientEndpoint;
         this.afterApplying = afterApplying;
@@ -81,12 +93,13 @@ final class LogStateMachine extends StateMachineAdapter {
         this.fatal = fatal;
         this.folder = folder;
         this.metadata = folder.metadata();
-        this.amnesia = amnesia;
+        this.lostState = lostState;
         this.elections = elections;
         this.self = self;
         this.digests = digests;
         this.levelMax = levelMax;
         this.changes = changes;
+        this.notices = notices;
         this.epoch = metadata.metadata().epoch();
     }
 
@@ -119,11 +132,12 @@ final class LogStateMachine extends StateMachineAdapter {
             }
             appliedIndex = entries.getIndex();
             long term = entries.getTerm();
-            beside("whether this node's votes count again", this::lookForItself);
+            beside("checking whether this node's votes count again", this::lookForItself);
             beside("the epoch", this::noteEpoch);
-            beside("the digest of the state", () -> digests.applied(appliedIndex, term, listener.image()));
+            beside("comparing the digest of the state", () -> digests.applied(appliedIndex, term, listener.image()));
             entries.next();
         }
+        beside("notifying followers of committed entries", () -> notices.applied(appliedIndex));
         beside("snapshots", afterApplying);
     }
 
@@ -137,20 +151,20 @@ final class LogStateMachine extends StateMachineAdapter {
             failing.remove(what);
         } catch (RuntimeException | AssertionError bug) {
             if (failing.add(what)) {
-                LOG.error("after entry {} this failed: {}; the node goes on", appliedIndex, what, bug);
+                LOG.error("after entry {}, a task failed: {}; the node continues", appliedIndex, what, bug);
             }
         }
     }
 
     /** Whether the log says that a leader knows of this node's loss. */
     private void lookForItself() {
-        if (amnesia.isAmnesiac()) {
+        if (lostState.isLost()) {
             if (elections.hasBegun(listener.image().epoch())) {
-                amnesia.elected();
+                lostState.elected();
                 return;
             }
             State.Rejoined rejoined = listener.image().rejoined(self);
-            if (rejoined != null && amnesia.rejoined(rejoined.incarnation(), rejoined.term())) {
+            if (rejoined != null && lostState.rejoined(rejoined.incarnation(), rejoined.term())) {
                 LOG.info("Caught up. You can restart the next node now.");
             }
         }
@@ -168,8 +182,8 @@ final class LogStateMachine extends StateMachineAdapter {
 
     /** Others go on; this node is no worse off than one that is not there. */
     private void tooOld(UnsupportedLevelException why) {
-        LOG.error("this node's software is too old for its cluster: {}", why.getMessage());
-        fatal.stop("its software is too old for its cluster: " + why.getMessage());
+        LOG.error("this node's version is too old for its cluster: {}", why.getMessage());
+        fatal.stop("its version is too old for its cluster: " + why.getMessage());
     }
 
     /** Where clients reach the members is other than before; perhaps that of the leader has come to be known. */
@@ -199,7 +213,7 @@ final class LogStateMachine extends StateMachineAdapter {
     @Override
     public void onLeaderStart(long term) {
         Elections.Unanimous all = elections.won(term);
-        LOG.info("This node leads in term {}.", term);
+        LOG.info("This node is the leader in term {}.", term);
         adviseIfLeadersChangeOften(term);
         if (all == null) {
             lead(term, null);
@@ -217,7 +231,8 @@ final class LogStateMachine extends StateMachineAdapter {
 
     @Override
     public void onLeaderStop(Status status) {
-        LOG.info("This node no longer leads: {}.", LeadershipReasons.ofLeader(status));
+        notices.forget();
+        LOG.info("This node is no longer the leader: {}.", LeadershipReasons.ofLeader(status));
         follow(null);
     }
 
@@ -248,8 +263,8 @@ final class LogStateMachine extends StateMachineAdapter {
 
     @Override
     public void onError(RaftException error) {
-        LOG.error("this node can't go on", error);
-        fatal.stop("the log can't go on: " + error.getStatus().getErrorMsg());
+        LOG.error("this node can't continue", error);
+        fatal.stop("its log failed: " + error.getStatus().getErrorMsg());
     }
 
     // ---- snapshots
@@ -264,12 +279,15 @@ final class LogStateMachine extends StateMachineAdapter {
                 || storage.bytes() >= bytesMax;
         if (due && appliedIndex > snapshotIndex && snapshotUnderWay.compareAndSet(false, true)) {
             long index = appliedIndex;
+            long begun = System.nanoTime();
             node.snapshot(status -> {
                 if (status.isOk()) {
+                    snapshotMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
+                    snapshotCount.incrementAndGet();
                     snapshotIndex = Math.max(snapshotIndex, index);
                     bytesAfterSnapshot = storage.bytes();
                 } else {
-                    LOG.warn("no snapshot could be made: {}", status.getErrorMsg());
+                    LOG.warn("the snapshot failed: {}", status.getErrorMsg());
                 }
                 snapshotUnderWay.set(false);
             });
@@ -286,6 +304,16 @@ final class LogStateMachine extends StateMachineAdapter {
         return snapshotIndex;
     }
 
+    /** How many snapshots this node has made since it started. */
+    long snapshotCount() {
+        return snapshotCount.get();
+    }
+
+    /** How long the last snapshot took to make. */
+    long snapshotMillis() {
+        return snapshotMillis;
+    }
+
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
         State state = listener.image();
@@ -299,13 +327,13 @@ final class LogStateMachine extends StateMachineAdapter {
         } catch (IOException e) {
             LOG.error("the snapshot can't be written to {}", of, e);
             fatal.stop("a snapshot can't be written to " + of + ": " + e.getMessage()
-                    + ". Without any the log would grow for ever. Make the folder writable, or free disk space, and"
-                    + " start the node again");
+                    + ". Without snapshots the log would grow without limit. Make the folder writable, or free"
+                    + " disk space, and start the node again");
             return new Status(RaftError.EIO, "the snapshot can't be written to %s: %s", of, e.getMessage());
         }
         return SnapshotFiles.NAMES.stream().allMatch(writer::addFile)
                 ? Status.OK()
-                : new Status(RaftError.EIO, "the snapshot has no place for its files");
+                : new Status(RaftError.EIO, "the snapshot has no folder for its files");
     }
 
     @Override
@@ -329,8 +357,8 @@ final class LogStateMachine extends StateMachineAdapter {
             return false;
         } catch (IOException e) {
             LOG.error("the snapshot in {} can't be used", of, e);
-            fatal.stop("the snapshot in " + of + " can't be used, and nothing was taken from it (" + e.getMessage()
-                    + "). " + folder.remedy());
+            fatal.stop("the snapshot in " + of + " is damaged and was not used (" + e.getMessage() + "). "
+                    + folder.remedy());
             return false;
         }
     }

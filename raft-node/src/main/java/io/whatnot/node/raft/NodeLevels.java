@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import io.whatnot.core.engine.ReplicatedLog.Memory;
 import io.whatnot.core.engine.ReplicatedLog.NodeLevel;
 import io.whatnot.core.time.SystemScheduler;
+import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.v1.RaftMessages.LevelRequest;
 import io.whatnot.node.raft.v1.RaftMessages.LevelResponse;
 import java.util.ArrayList;
@@ -92,7 +93,7 @@ final class NodeLevels implements RpcProcessor<LevelRequest> {
                     new Memory(answer.getHeapBytes(), answer.getLogBytes(), answer.getHeapUsedPercent()));
         }
         return NodeLevel.unknown(
-                node, failure == null ? "it answers something else" : String.valueOf(failure.getMessage()));
+                node, failure == null ? "the answer has an unexpected type" : String.valueOf(failure.getMessage()));
     }
 
     @Override

@@ -83,7 +83,7 @@ final class PatientTimer implements Timer {
             try {
                 task.run(this);
             } catch (Exception e) {
-                throw new IllegalStateException("a timer's task failed", e);
+                throw new IllegalStateException("a task of a timer failed", e);
             }
         }
 

@@ -18,7 +18,28 @@ import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.state.State;
 import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.core.wire.Endpoints;
-import io.whatnot.node.raft.RaftMetadata.Voters;
+import io.whatnot.node.raft.gossip.Gossip;
+import io.whatnot.node.raft.log.DataFolder;
+import io.whatnot.node.raft.log.LostState;
+import io.whatnot.node.raft.log.MetadataStorage;
+import io.whatnot.node.raft.log.RaftMetadata;
+import io.whatnot.node.raft.log.RaftMetadata.Voters;
+import io.whatnot.node.raft.log.SizedLogStorage;
+import io.whatnot.node.raft.membership.Autopilot;
+import io.whatnot.node.raft.membership.Members;
+import io.whatnot.node.raft.membership.MembershipChanges;
+import io.whatnot.node.raft.membership.RaftMembership;
+import io.whatnot.node.raft.membership.Recruiter;
+import io.whatnot.node.raft.recovery.Bootstrap;
+import io.whatnot.node.raft.recovery.Elections;
+import io.whatnot.node.raft.recovery.Founders;
+import io.whatnot.node.raft.recovery.GossipFounders;
+import io.whatnot.node.raft.recovery.Rejoin;
+import io.whatnot.node.raft.recovery.UnsafeRecovery;
+import io.whatnot.node.raft.transport.PeerIds;
+import io.whatnot.node.raft.transport.RaftNodeOptions;
+import io.whatnot.node.raft.transport.RaftRpcClient;
+import io.whatnot.node.raft.transport.RaftRpcServer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -29,8 +50,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,11 +62,14 @@ import org.slf4j.LoggerFactory;
  * The engine's log over JRaft, in memory or on disk. Snapshots, by count and by bytes, keep it short. Those of a log in
  * memory are gone with it when the process is; those of a log on disk are synced like it, and are there again.
  *
- * <p>A node that was a voter and comes back without its log is one without memory. What it may do then is {@link Amnesia}'s, {@link Elections}'
- * and {@link Rejoin}'s; how a cluster comes to be, {@link Founding}'s.
+ * <p>{@link LostState}, {@link Elections} and {@link Rejoin} decide what a voter may do that comes back without its log. {@link Bootstrap}
+ * starts a new cluster.
  */
 public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLog.class);
+
+    /** Heartbeats are most of what an idle cluster does. A follower elects a new leader only after it has missed all of these. */
+    private static final int HEARTBEATS_IN_ELECTION_TIMEOUT = 5;
 
     private static final int RPC_THREADS = 8;
     private static final long TRANSFER_MILLIS = 2_000;
@@ -54,19 +80,20 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     private final PeerId self;
     private final DataFolder folder;
     private final MetadataStorage metadata;
-    private final Amnesia amnesia;
+    private final LostState lostState;
     private final Elections elections;
     private final SizedLogStorage storage;
     private final RaftRpcServer server;
     private final ExecutorService rpcThreads;
     private final ExecutorService snapshotThread;
-    /** For what isn't JRaft's; its streams are not those of JRaft's own. */
-    private final RaftRpcClient aside = new RaftRpcClient();
+    /** Client for Whatnot's own peer messages. It uses separate streams from JRaft. */
+    private final RaftRpcClient peerRpc = new RaftRpcClient();
 
     /** Asks and tells other nodes what is not JRaft's, and writes metadata that nobody waits for. */
-    private final SystemScheduler scheduler = new SystemScheduler("whatnot-raft-aside");
+    private final SystemScheduler scheduler = new SystemScheduler("whatnot-raft-peers");
 
-    private final Founding founding;
+    private final CommitNotices notices = new CommitNotices(scheduler);
+    private final Bootstrap bootstrap;
     private final Rejoin rejoin;
     private final ReplicaDigests digests;
     private final NodeLevels levels;
@@ -74,6 +101,8 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     private final Members members;
     private final MembershipChanges changes;
     private final Autopilot autopilot;
+    private final @Nullable Gossip gossip;
+    private final @Nullable Recruiter recruiter;
     private volatile @Nullable Node node;
     private volatile @Nullable LogStateMachine machine;
     private volatile @Nullable Listener listener;
@@ -90,74 +119,115 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
                 // The log is cut at each snapshot, so it reaches its bound only if snapshots take very long.
                 options.logOnDisk() ? 0 : Math.min(options.logBytesMax(), 3 * options.snapshotBytes()));
         this.fatal = fatal;
-        this.self = peer(options.endpoint());
-        this.folder = DataFolder.open(options, fatal);
+        this.self = PeerIds.of(options.endpoint());
+        try {
+            this.folder = DataFolder.open(options, fatal);
+        } catch (IOException | RuntimeException | Error e) {
+            scheduler.close();
+            peerRpc.shutdown();
+            throw e;
+        }
         this.metadata = folder.metadata();
         this.storage = folder.storage();
-        this.amnesia = new Amnesia(
+        this.lostState = new LostState(
                 metadata.metadata(),
                 new SecureRandom().nextLong(),
                 folder.hadMemory(),
                 scheduler,
                 options.electionTimeoutMillis());
-        this.elections = new Elections(options.endpoint(), metadata, amnesia);
+        this.elections = new Elections(options.endpoint(), metadata, lostState);
         this.rpcThreads = Executors.newFixedThreadPool(RPC_THREADS, Threads.named("whatnot-raft-rpc-"));
         this.snapshotThread = Executors.newSingleThreadExecutor(Threads.named("whatnot-snapshot-"));
-        this.server = new RaftRpcServer(options.cluster(), Endpoints.address(options.listen()), rpcThreads);
-        this.aside.configure(new RaftNodeOptions(options.cluster(), options.node() + " (aside)", null));
+        this.server = new RaftRpcServer(
+                options.cluster(),
+                Endpoints.address(options.listen()),
+                options.transport().forNodes(),
+                rpcThreads);
+        this.peerRpc.configure(new RaftNodeOptions(options.cluster(), options.node() + " (peers)", null, false)
+                .with(options.transport().toNodes()));
         OwnLog own = new OwnLog();
-        RaftMembership membership = new RaftMembership(options.endpoint(), metadata, amnesia, own);
-        this.members = new Members(options.self(), options.members(), metadata, aside, scheduler, fatal, membership);
+        RaftMembership membership = new RaftMembership(options.endpoint(), metadata, lostState, own);
+        this.members = new Members(options.self(), options.members(), metadata, peerRpc, scheduler, fatal, membership);
         this.changes = new MembershipChanges(options.endpoint(), members, membership);
         membership.count(changes);
         this.autopilot = new Autopilot(
                 options.autopilotDeadMillis(), options.endpoint(), members, membership, changes, scheduler);
-        List<String> founders = options.members().stream().map(RaftMember::raft).toList();
-        this.founding = new Founding(options.endpoint(), founders, metadata, aside, scheduler, fatal);
+        Founders founders;
+        RaftLogOptions.Gossip byGossip = options.gossip();
+        if (byGossip == null) {
+            gossip = null;
+            recruiter = null;
+            founders = Founders.fixed(
+                    options.endpoint(),
+                    options.members().stream().map(RaftMember::raft).toList());
+        } else {
+            Gossip found = new Gossip(
+                    ClusterNames.gossipNamespace(options.cluster()), options.endpoint(), byGossip.seeds(), peerRpc);
+            gossip = found;
+            recruiter = new Recruiter(
+                    byGossip.voters(),
+                    options.autopilotDeadMillis(),
+                    found::others,
+                    members,
+                    membership,
+                    changes,
+                    scheduler);
+            founders = new GossipFounders(
+                    options.endpoint(),
+                    byGossip.seeds(),
+                    byGossip.voters(),
+                    () -> Stream.concat(found.others().stream(), members.lastAsker().stream())
+                            .distinct()
+                            .toList());
+        }
+        this.bootstrap = new Bootstrap(options.endpoint(), founders, metadata, peerRpc, scheduler, fatal);
         this.rejoin = new Rejoin(
                 this,
-                amnesia,
+                lostState,
                 options.endpoint(),
                 () -> metadata.metadata().membership().counted(),
                 members::others,
-                aside,
+                peerRpc,
                 scheduler,
                 fatal);
         Supplier<List<PeerId>> others =
-                () -> members.others().stream().map(RaftLog::peer).toList();
+                () -> members.others().stream().map(PeerIds::of).toList();
         this.digests = new ReplicaDigests(
                 options.endpoint(),
                 members::all,
                 options.digestEntries(),
                 snapshotThread,
-                ReplicaDigests.over(aside, others),
+                ReplicaDigests.over(peerRpc, others),
                 why -> {
                     folder.distrust();
                     fatal.stop(why);
                 });
-        this.levels = new NodeLevels(options.node(), options.levelMax(), heap, others, aside);
-        ForcedReforming forced =
-                new ForcedReforming(options.endpoint(), metadata, members, membership, own, this::voteAsIfForgotten);
+        this.levels = new NodeLevels(options.node(), options.levelMax(), heap, others, peerRpc);
+        UnsafeRecovery unsafeRecovery =
+                new UnsafeRecovery(options.endpoint(), metadata, members, membership, own, this::voteAsIfForgotten);
         RaftProcessors.register(
                 server,
                 rpcThreads,
-                amnesia,
+                lostState,
                 elections,
                 this::serves,
-                List.of(founding, rejoin, digests, levels, members, forced));
+                List.of(bootstrap, rejoin, digests, levels, members, unsafeRecovery));
+        if (gossip != null) {
+            server.registerProcessor(gossip.processor());
+        }
         try {
             server.listen();
         } catch (IOException e) {
             close();
             throw new IOException(
                     "can't listen for other nodes at " + options.listen() + ": " + rootMessage(e)
-                            + ". Is a node running there already? Set listen.raft to a free address of this machine",
+                            + ". Is another node running there? Set listen.raft to a free address of this machine",
                     e);
         }
     }
 
     private void voteAsIfForgotten() {
-        amnesia.forced();
+        lostState.forced();
         folder.becomesIncomplete();
         rejoin.begin();
     }
@@ -170,19 +240,25 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
         return String.valueOf(root.getMessage());
     }
 
-    static PeerId peer(String endpoint) {
-        return new PeerId(Endpoints.host(endpoint), Endpoints.port(endpoint));
-    }
-
     // ---- as the engine sees it
 
     @Override
     public void start(Listener listener) {
         this.listener = listener;
+        if (gossip != null) {
+            gossip.start();
+        }
         if (metadata.metadata().membership().joined() && !elections.knowsVoters()) {
             members.join(() -> takePart(listener));
         } else {
-            founding.begin(() -> takePart(listener));
+            bootstrap.begin(() -> takePart(listener), member -> join(member, listener));
+        }
+    }
+
+    private void join(String member, Listener listener) {
+        members.heardOf(member);
+        if (metadata.change(RaftMetadata::joining)) {
+            members.join(() -> takePart(listener));
         }
     }
 
@@ -198,32 +274,45 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
                 snapshotThread,
                 fatal,
                 folder,
-                amnesia,
+                lostState,
                 elections,
                 options.endpoint(),
                 digests,
                 options.levelMax(),
-                new LeaderChanges(options.electionTimeoutMillis()));
+                new LeaderChanges(options.electionTimeoutMillis()),
+                notices);
         machine = fsm;
         NodeOptions nodeOptions = nodeOptions(fsm);
         nodeOptions.setInitialConf(lastConfiguration());
         keepDescriptionsIn(folder.volatileFolder());
         NodeManager.getInstance().addAddress(self.getEndpoint());
+        Node made = RaftServiceFactory.createRaftNode(ClusterNames.raftGroup(options.cluster()), self);
+        boolean started = false;
         try {
-            node = RaftServiceFactory.createAndInitRaftNode(options.cluster(), self, nodeOptions);
+            started = made.init(nodeOptions);
         } catch (IllegalStateException e) {
-            LOG.error("the Raft part of this node can't begin", e);
-            fatal.stop("its log can't be gone on with: log and snapshots do not fit together. " + folder.remedy());
+            LOG.error("JRaft can't start", e);
+        } finally {
+            if (!started) {
+                made.shutdown(); // it has threads already
+            }
+        }
+        if (!started) {
+            fatal.stop("its log and its snapshots do not belong together. " + folder.remedy());
             return;
         }
+        node = made;
         members.begin();
         autopilot.begin();
-        if (amnesia.isAmnesiac()) {
+        if (recruiter != null) {
+            recruiter.begin();
+        }
+        if (lostState.isLost()) {
             LOG.info(
                     folder.isOnDisk()
-                            ? "Restarted without a complete log on disk. Catching up from the leader."
-                            : "Restarted with an empty log, as is normal with raft.log: memory. Catching up from the"
-                                    + " leader.");
+                            ? "Restarted without a complete log on disk. Getting the data from the leader."
+                            : "Restarted with an empty log, as is normal with raft.log: memory. Getting the data from"
+                                    + " the leader.");
             rejoin.begin();
         }
     }
@@ -234,8 +323,8 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
      */
     private Configuration lastConfiguration() {
         Configuration last = new Configuration();
-        metadata.metadata().configuration().all().forEach(endpoint -> last.addPeer(peer(endpoint)));
-        metadata.metadata().configuration().learners().forEach(endpoint -> last.addLearner(peer(endpoint)));
+        metadata.metadata().configuration().all().forEach(endpoint -> last.addPeer(PeerIds.of(endpoint)));
+        metadata.metadata().configuration().learners().forEach(endpoint -> last.addLearner(PeerIds.of(endpoint)));
         return last;
     }
 
@@ -253,8 +342,11 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     }
 
     private NodeOptions nodeOptions(LogStateMachine fsm) {
-        RaftNodeOptions nodeOptions = new RaftNodeOptions(options.cluster(), options.node(), elections);
+        RaftNodeOptions nodeOptions = new RaftNodeOptions(
+                        options.cluster(), options.node(), elections, folder.isOnDisk())
+                .with(options.transport().toNodes());
         nodeOptions.setFsm(fsm);
+        nodeOptions.setNotices(notices);
         nodeOptions.setElectionTimeoutMs(options.electionTimeoutMillis());
         nodeOptions.setSnapshotIntervalSecs(0); // by size, not by time
         nodeOptions.setDisableCli(true);
@@ -276,6 +368,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
         });
         RaftOptions raftOptions = nodeOptions.getRaftOptions();
         raftOptions.setMaxElectionDelayMs(options.electionDelayMillisMax());
+        raftOptions.setElectionHeartbeatFactor(HEARTBEATS_IN_ELECTION_TIMEOUT);
         raftOptions.setSync(folder.isOnDisk()); // of log and snapshots; the metadata is synced in any case
         raftOptions.setDisruptorBufferSize(4_096);
         raftOptions.setMaxReplicatorInflightMsgs(64);
@@ -295,35 +388,42 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
         try {
             running.apply(task);
         } catch (RuntimeException e) {
-            LOG.warn("an entry could not be appended", e);
+            LOG.warn("an entry could not be appended to the log", e);
             context.failed();
         }
     }
 
     @Override
-    public void readIndex(Reader reader) {
+    public void readIndex(ReadIndexCallback callback) {
         Node running = node;
         if (running == null) {
-            reader.failed("the node is not running");
+            callback.failed("the node is not running");
             return;
         }
         if (running.isLeader() && !serves()) {
-            reader.failed("this node leads, and has not begun its epoch yet");
+            callback.failed("this node is the leader, but has not begun its epoch yet");
             return;
         }
+        // A node that is stopping may both answer and throw.
+        AtomicBoolean answered = new AtomicBoolean();
         try {
             running.readIndex(new byte[0], new ReadIndexClosure() {
                 @Override
                 public void run(Status status, long index, byte[] context) {
+                    if (!answered.compareAndSet(false, true)) {
+                        return;
+                    }
                     if (status.isOk()) {
-                        reader.caughtUp();
+                        callback.caughtUp();
                     } else {
-                        reader.failed(status.getErrorMsg());
+                        callback.failed(status.getErrorMsg());
                     }
                 }
             });
         } catch (IllegalStateException e) {
-            reader.failed(String.valueOf(e.getMessage())); // the node is stopping
+            if (answered.compareAndSet(false, true)) {
+                callback.failed(String.valueOf(e.getMessage()));
+            }
         }
     }
 
@@ -351,7 +451,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     private void afterApplying() {
         LogStateMachine fsm = machine;
         Node running = node;
-        if (fsm != null && !amnesia.isAmnesiac()) {
+        if (fsm != null && !lostState.isLost()) {
             folder.becomesWhole(
                     fsm.appliedIndex(), () -> Math.max(storage.getLastLogIndex(), fsm.snapshotIndex()), scheduler);
         }
@@ -370,7 +470,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
             return "joining";
         }
         if (running == null) {
-            return founding.isFounded() ? "stopped" : "founding";
+            return bootstrap.isFounded() ? "stopped" : "founding";
         }
         if (running.isLeader()) {
             return "leader";
@@ -380,9 +480,9 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
             return metadata.metadata().membership().counted() ? "removed" : "joining";
         }
         if (configuration.learners().contains(options.endpoint())) {
-            return amnesia.isAmnesiac() ? "rejoining" : "learner";
+            return lostState.isLost() ? "rejoining" : "learner";
         }
-        return amnesia.isAmnesiac() ? "rejoining" : running.getLeaderId() == null ? "electing" : "follower";
+        return lostState.isLost() ? "rejoining" : running.getLeaderId() == null ? "electing" : "follower";
     }
 
     /**
@@ -411,6 +511,18 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
                             configuration.learners().contains(raft) ? "learner" : "voter"));
         }
         return List.copyOf(listed.values());
+    }
+
+    /** How large the log is, and how it is kept short; for the node's status. */
+    public Map<String, Long> counters() {
+        LogStateMachine fsm = machine;
+        return fsm == null
+                ? Map.of()
+                : Map.of(
+                        "log_bytes", storage.bytes(),
+                        "log_entries", Math.max(0, storage.getLastLogIndex() - storage.getFirstLogIndex() + 1),
+                        "snapshots", fsm.snapshotCount(),
+                        "snapshot_millis", fsm.snapshotMillis());
     }
 
     /** The term as far as this node knows. */
@@ -523,14 +635,20 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
             closed = true;
         }
         handOver(); // while all else still works
-        founding.close();
+        bootstrap.close();
         rejoin.close();
         autopilot.close();
+        if (recruiter != null) {
+            recruiter.close();
+        }
+        if (gossip != null) {
+            gossip.close();
+        }
         members.close();
         changes.close();
         scheduler.close();
         levels.close();
-        aside.shutdown();
+        peerRpc.shutdown();
         Node running = node;
         if (running != null) {
             running.shutdown();

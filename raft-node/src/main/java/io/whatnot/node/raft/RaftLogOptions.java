@@ -1,7 +1,9 @@
 package io.whatnot.node.raft;
 
+import io.whatnot.node.net.NodeTransport;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a node's log has to know.
@@ -24,6 +26,8 @@ import java.util.List;
  * @param fresh whether to forget what is in the folder and found a new cluster
  * @param join whether to come to a cluster that is there, as a new node
  * @param autopilotDeadMillis after so long without an answer a voter's place is taken by a learner; 0: never
+ * @param gossip by whom it finds the others; null: the settings name them
+ * @param transport how connections between nodes are secured
  */
 public record RaftLogOptions(
         String cluster,
@@ -42,9 +46,23 @@ public record RaftLogOptions(
         int levelMax,
         boolean fresh,
         boolean join,
-        long autopilotDeadMillis) {
+        long autopilotDeadMillis,
+        @Nullable Gossip gossip,
+        NodeTransport transport) {
     public RaftLogOptions {
         members = List.copyOf(members);
+    }
+
+    /**
+     * How a node finds others that its settings don't name.
+     *
+     * @param seeds where nodes reach some of them, {@code host:port}; the first one founds the cluster
+     * @param voters how many found it, and vote later
+     */
+    public record Gossip(List<String> seeds, int voters) {
+        public Gossip {
+            seeds = List.copyOf(seeds);
+        }
     }
 
     /** This node, as the others know it. */

@@ -17,6 +17,9 @@ import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.google.protobuf.Message;
+import io.whatnot.node.raft.log.LostState;
+import io.whatnot.node.raft.recovery.Elections;
+import io.whatnot.node.raft.transport.RaftRpcServer;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -31,45 +34,43 @@ final class RaftProcessors {
     static void register(
             RaftRpcServer server,
             Executor executor,
-            Amnesia amnesia,
+            LostState lostState,
             Elections elections,
             BooleanSupplier serves,
             List<RpcProcessor<?>> ours) {
-        // It is not told of streams that end. It would throw away what it knows of that leader, and wait with a lock
-        // for its
-        // work to end which itself waits for that lock: 15 s in which the leader is not heard. Nothing has to be thrown
-        // away: it numbers requests as they come in, whatever stream they come by, and answers each.
+        // It is not told of streams that end. It would number that leader's requests from the start again, and a late
+        // answer to an old one would be taken for that to a new one, which then never gets its own.
         server.registerProcessor(new AppendEntriesRequestProcessor(executor));
         server.registerProcessor(new GetFileRequestProcessor(executor));
         server.registerProcessor(new InstallSnapshotRequestProcessor(executor));
         server.registerProcessor(new PingRequestProcessor(executor));
         server.registerProcessor(new ReadIndexes(executor, serves));
-        server.registerProcessor(new Votes(executor, amnesia, elections));
-        server.registerProcessor(new TimeoutsNow(executor, amnesia));
+        server.registerProcessor(new Votes(executor, lostState, elections));
+        server.registerProcessor(new TimeoutsNow(executor, lostState));
         ours.forEach(server::registerProcessor);
     }
 
     /** Says on what terms it votes; votes for nobody right after a start, nor while it knows no configuration. */
     private static final class Votes extends RequestVoteRequestProcessor {
-        private final Amnesia amnesia;
+        private final LostState lostState;
         private final Elections elections;
 
-        Votes(Executor executor, Amnesia amnesia, Elections elections) {
+        Votes(Executor executor, LostState lostState, Elections elections) {
             super(executor);
-            this.amnesia = amnesia;
+            this.lostState = lostState;
             this.elections = elections;
         }
 
         @Override
         public Message processRequest0(RaftServerService service, RequestVoteRequest request, RpcRequestClosure done) {
-            if (!request.getPreVote() && (amnesia.isQuiet() || !elections.knowsVoters())) {
+            if (!request.getPreVote() && (lostState.isQuiet() || !elections.knowsVoters())) {
                 // The term asked for, not a higher one: nobody is to step down because of this.
                 return RequestVoteResponse.newBuilder()
                         .setTerm(request.getTerm())
                         .setGranted(false)
                         .build();
             }
-            boolean conditional = amnesia.isAmnesiac();
+            boolean conditional = lostState.isLost();
             Message response = super.processRequest0(service, request, done);
             return !request.getPreVote() && response instanceof RequestVoteResponse vote && vote.getGranted()
                     ? elections.grant(vote, conditional)
@@ -79,16 +80,16 @@ final class RaftProcessors {
 
     /** Does not stand because it is told to while it has no memory, or right after a start. */
     private static final class TimeoutsNow extends TimeoutNowRequestProcessor {
-        private final Amnesia amnesia;
+        private final LostState lostState;
 
-        TimeoutsNow(Executor executor, Amnesia amnesia) {
+        TimeoutsNow(Executor executor, LostState lostState) {
             super(executor);
-            this.amnesia = amnesia;
+            this.lostState = lostState;
         }
 
         @Override
         public Message processRequest0(RaftServerService service, TimeoutNowRequest request, RpcRequestClosure done) {
-            if (amnesia.isAmnesiac() || amnesia.isQuiet()) {
+            if (lostState.isLost() || lostState.isQuiet()) {
                 return TimeoutNowResponse.newBuilder()
                         .setTerm(request.getTerm())
                         .setSuccess(false)

@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.google.protobuf.ByteString;
 import io.whatnot.core.state.ImageWriter;
 import io.whatnot.core.state.State;
+import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.v1.RaftMessages.DigestNotice;
 import io.whatnot.node.raft.v1.RaftMessages.DigestReceipt;
 import java.io.IOException;
@@ -57,15 +58,15 @@ final class ReplicaDigests implements RpcProcessor<DigestNotice> {
      * @param term in which it was appended
      * @param index its place
      */
-    private record Entry(long term, long index) implements Comparable<Entry> {
+    private record EntryId(long term, long index) implements Comparable<EntryId> {
         @Override
-        public int compareTo(Entry other) {
+        public int compareTo(EntryId other) {
             return term == other.term ? Long.compare(index, other.index) : Long.compare(term, other.term);
         }
     }
 
     /** By node and entry; of the nodes that are known alone, so that whoever says too much harms only what it says. */
-    private final Map<String, TreeMap<Entry, ByteString>> told = new TreeMap<>();
+    private final Map<String, TreeMap<EntryId, ByteString>> told = new TreeMap<>();
 
     private final Supplier<List<String>> members;
 
@@ -101,12 +102,12 @@ final class ReplicaDigests implements RpcProcessor<DigestNotice> {
                             new InvokeContext(),
                             (receipt, failure) -> {
                                 if (failure != null) {
-                                    LOG.debug("{} was not told a digest: {}", peer, failure.getMessage());
+                                    LOG.debug("the digest could not be sent to {}: {}", peer, failure.getMessage());
                                 }
                             },
                             ANSWER_MILLIS);
                 } catch (RemotingException e) {
-                    LOG.debug("{} was not told a digest: {}", peer, e.getMessage());
+                    LOG.debug("the digest could not be sent to {}: {}", peer, e.getMessage());
                 }
             }
         };
@@ -124,7 +125,7 @@ final class ReplicaDigests implements RpcProcessor<DigestNotice> {
                             .setTerm(term)
                             .setDigest(digest)
                             .build());
-                    note(self, new Entry(term, index), digest);
+                    note(self, new EntryId(term, index), digest);
                 } finally {
                     busy.set(false);
                 }
@@ -138,7 +139,7 @@ final class ReplicaDigests implements RpcProcessor<DigestNotice> {
             ImageWriter.write(state, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
             return ByteString.copyFrom(digest.digest());
         } catch (NoSuchAlgorithmException | IOException e) {
-            throw new IllegalStateException("a state can't be digested", e);
+            throw new IllegalStateException("the digest of the state could not be computed", e);
         }
     }
 
@@ -149,18 +150,18 @@ final class ReplicaDigests implements RpcProcessor<DigestNotice> {
 
     @Override
     public void handleRequest(RpcContext context, DigestNotice notice) {
-        note(notice.getNode(), new Entry(notice.getTerm(), notice.getIndex()), notice.getDigest());
+        note(notice.getNode(), new EntryId(notice.getTerm(), notice.getIndex()), notice.getDigest());
         context.sendResponse(DigestReceipt.getDefaultInstance());
     }
 
-    private synchronized void note(String node, Entry entry, ByteString digest) {
+    private synchronized void note(String node, EntryId entry, ByteString digest) {
         List<String> nodes = members.get();
         told.keySet().retainAll(nodes);
         if (!nodes.contains(node)) {
-            LOG.debug("{} is no node of this cluster, and tells the digest of a state", node);
+            LOG.debug("ignoring a digest from {}, which is not a node of this cluster", node);
             return;
         }
-        TreeMap<Entry, ByteString> said = told.computeIfAbsent(node, first -> new TreeMap<>());
+        TreeMap<EntryId, ByteString> said = told.computeIfAbsent(node, first -> new TreeMap<>());
         said.put(entry, digest);
         while (said.size() > KEPT) {
             said.pollFirstEntry();
@@ -184,12 +185,12 @@ final class ReplicaDigests implements RpcProcessor<DigestNotice> {
             if (theirs.equals(mine)) {
                 continue;
             }
-            LOG.error("after entry {} the state here is not that of {}", index, other.getKey());
+            LOG.error("after entry {}, the state of this node differs from that of {}", index, other.getKey());
             long agree = here.values().stream().filter(theirs::equals).count();
             if (agree > nodes / 2) {
-                fatal.stop("after entry " + index + " the state of this node differs from that of " + agree
-                        + " others, which agree: it must not be served. Keep the log of this node, report it, and start"
-                        + " the node again: it will take the state from the leader");
+                fatal.stop("after entry " + index + ", the state of this node differs from the equal states of " + agree
+                        + " other nodes, because of a bug or bad memory. Keep this node's log, report the problem,"
+                        + " and start the node again: it gets the state from the leader");
                 return;
             }
         }

@@ -1,9 +1,11 @@
 /**
- * The engine's log over JRaft: the only package that knows it. The log and its snapshots die with the process; term,
- * vote and configuration are on disk.
+ * The engine's log over JRaft. Only this package and those below it know JRaft and RocksDB.
  *
- * <p>JRaft's messages travel over gRPC ({@link io.whatnot.node.raft.GrpcRaftRpcFactory}), so that nodes bind where they
- * are told to and no bytes from the network are ever deserialized by Java or Hessian.
+ * <p>{@link io.whatnot.node.raft.RaftLog} puts the parts together, and {@link io.whatnot.node.raft.LogStateMachine} passes what JRaft has committed to
+ * the engine. What several parts share is here too.
+ *
+ * <p>The sub-packages may use each other in this direction only: {@code recovery}, {@code membership}, {@code transport}, {@code log}.
+ * None of them uses {@link io.whatnot.node.raft.RaftLog}.
  */
 @NullMarked
 package io.whatnot.node.raft;

@@ -2,6 +2,7 @@ package io.whatnot.node.rpc;
 
 import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCredentials;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
@@ -10,10 +11,18 @@ import io.whatnot.core.engine.Engine;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.protocol.v1.WhatnotGrpc;
 import io.whatnot.core.wire.GrpcStreams;
-import io.whatnot.core.wire.Origin;
+import io.whatnot.core.wire.Peer;
+import io.whatnot.node.access.Authenticator;
+import io.whatnot.node.access.Gatekeeper;
+import io.whatnot.node.access.NodeHosts;
+import io.whatnot.node.access.Passwords.Outcome;
 import io.whatnot.node.net.BoundedListener;
+import io.whatnot.node.net.PeerChannels;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -46,22 +55,35 @@ public final class ClientServer implements AutoCloseable {
     /**
      * Begins to listen.
      *
+     * @param credentials how connections are secured
+     * @param cluster the name of the cluster
      * @param nodes the machines whose nodes may pass on what operators ask of them
+     * @param gatekeeper tells who may call
      * @param status makes the answer to a request for the node's status
      * @throws IOException if the address can't be listened at, usually because the port is taken
      */
     public ClientServer(
-            InetSocketAddress address, Limits limits, Engine engine, NodeHosts nodes, Supplier<V1.StatusReply> status)
+            InetSocketAddress address,
+            ServerCredentials credentials,
+            Limits limits,
+            Engine engine,
+            String cluster,
+            NodeHosts nodes,
+            Gatekeeper gatekeeper,
+            Supplier<V1.StatusReply> status)
             throws IOException {
-        listener = new BoundedListener("clients", limits.connectionsMax, engine::connectionRefused);
-        NettyServerBuilder builder = listener.listen(NettyServerBuilder.forAddress(address))
+        listener =
+                new BoundedListener("clients", limits.connectionsMax, limits.connectionsMax, engine::connectionRefused);
+        NettyServerBuilder builder = listener.listen(NettyServerBuilder.forAddress(address, credentials))
                 .directExecutor()
                 .maxInboundMessageSize(FRAME_BYTES_MAX)
                 .maxConcurrentCallsPerConnection(STREAMS_MAX)
                 .maxConnectionIdle(limits.idleMillis, TimeUnit.MILLISECONDS)
                 .addStreamTracerFactory(new BrokenStreams(engine))
-                .intercept(new Origins(nodes))
-                .addService(new Service(engine, status));
+                .intercept(new LoginCalls())
+                .intercept(new Callers(
+                        new Authenticator(cluster, nodes, gatekeeper), gatekeeper)) // the last is the first to be asked
+                .addService(LimitedMessages.of(new Service(engine, gatekeeper, listener, status).bindService()));
         try {
             server = builder.build().start();
         } catch (IOException e) {
@@ -111,22 +133,61 @@ public final class ClientServer implements AutoCloseable {
 
     private static final class Service extends WhatnotGrpc.WhatnotImplBase {
         private final Engine engine;
+        private final Gatekeeper gatekeeper;
+        private final BoundedListener listener;
         private final Supplier<V1.StatusReply> status;
 
-        Service(Engine engine, Supplier<V1.StatusReply> status) {
+        Service(Engine engine, Gatekeeper gatekeeper, BoundedListener listener, Supplier<V1.StatusReply> status) {
             this.engine = engine;
+            this.gatekeeper = gatekeeper;
+            this.listener = listener;
             this.status = status;
         }
 
         @Override
         public StreamObserver<V1.ControlFrame> control(StreamObserver<V1.ControlReply> replies) {
-            Origin origin = Origins.current();
-            return GrpcStreams.server(replies, stream -> engine.control(stream, origin));
+            Peer peer = Callers.current();
+            return GrpcStreams.server(
+                    replies, stream -> engine.control(stream, peer), PeerChannels::callingLoop, disconnecting());
         }
 
         @Override
         public StreamObserver<V1.WatchFrame> watch(StreamObserver<V1.WatchReply> replies) {
-            return GrpcStreams.server(replies, engine::watch);
+            Peer peer = Callers.current();
+            return GrpcStreams.server(
+                    replies, stream -> engine.watch(stream, peer), PeerChannels::callingLoop, disconnecting());
+        }
+
+        /** Closes the connection of the call that is being begun. */
+        private Runnable disconnecting() {
+            SocketAddress remote = Callers.remote();
+            return remote == null ? () -> {} : () -> listener.disconnect(remote);
+        }
+
+        @Override
+        public void login(V1.LoginRequest request, StreamObserver<V1.LoginReply> reply) {
+            Executor loop = Objects.requireNonNullElse(PeerChannels.callingLoop(), Runnable::run);
+            gatekeeper.login(
+                    Callers.address(),
+                    request.getUser(),
+                    request.getPassword(),
+                    outcome -> loop.execute(() -> answer(outcome, reply)));
+        }
+
+        private static void answer(Outcome outcome, StreamObserver<V1.LoginReply> reply) {
+            if (outcome instanceof Outcome.Token token) {
+                reply.onNext(V1.LoginReply.newBuilder()
+                        .setToken(token.token())
+                        .setValid(token.validMillis())
+                        .build());
+                reply.onCompleted();
+            } else if (outcome instanceof Outcome.Wrong wrong) {
+                reply.onError(
+                        Status.UNAUTHENTICATED.withDescription(wrong.message()).asRuntimeException());
+            } else if (outcome instanceof Outcome.NotNow later) {
+                reply.onError(
+                        Status.UNAVAILABLE.withDescription(later.message()).asRuntimeException());
+            }
         }
 
         @Override

@@ -188,7 +188,7 @@ final class AmnesiaClusterTest {
 
         await().atMost(PATIENCE).until(() -> !cluster.fatal(emptied).isEmpty());
         assertThat(cluster.fatal(emptied).get(0))
-                .startsWith("the cluster was founded before, by ")
+                .startsWith("the cluster already exists, with the founding members ")
                 .contains("add it again under a new name");
         assertThat(cluster.node(emptied).status().getRole()).isEqualTo("founding");
         try (NamespaceManager client = connect()) {

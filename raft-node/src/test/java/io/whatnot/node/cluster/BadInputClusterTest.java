@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.WireFormat;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -319,7 +320,7 @@ final class BadInputClusterTest {
             CompletableFuture<V1.Answer> call = rude.call(V1.Call.newBuilder());
             assertThat(rude.awaitEnd())
                     .isEqualTo(new StreamFailure(StreamFailure.Kind.PROTOCOL, "the first frame has no hello"));
-            assertThat(call).isCompletedExceptionally();
+            assertThat(call).failsWithin(Duration.ofSeconds(10)); // told right after the end
             astray.hello("another");
             assertThat(astray.awaitEnd().kind()).isEqualTo(StreamFailure.Kind.REFUSED);
             assertThat(astray.awaitEnd().message()).contains("another", "test");
@@ -356,6 +357,27 @@ final class BadInputClusterTest {
             channel.shutdownNow();
         }
         await().atMost(Duration.ofSeconds(10)).until(() -> counted(follower, "streams_broken") == before + 2);
+    }
+
+    /** Two bytes each when they are sent, and fifty when they are parsed. */
+    @Test
+    void aFrameOfAMillionEmptyCallsEndsItsStreamBeforeItIsParsedAndHarmsNobody() throws Exception {
+        long before = counted(follower, "streams_broken");
+        byte[] frame = new byte[2_000_000];
+        for (int i = 0; i < frame.length; i += 2) {
+            frame[i] = (V1.ControlFrame.CALLS_FIELD_NUMBER << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
+        }
+        ManagedChannel channel = RawClient.channel(cluster.endpoint(follower));
+        try (RawClient other = RawClient.withSession(cluster.endpoint(follower))) {
+            for (int i = 0; i < 5; i++) {
+                CompletableFuture<Status> end = sendBytes(channel, WhatnotGrpc.getControlMethod(), frame);
+                assertThat(end.get(10, TimeUnit.SECONDS).isOk()).isFalse();
+            }
+            assertWorks(other);
+        } finally {
+            channel.shutdownNow();
+        }
+        await().atMost(Duration.ofSeconds(10)).until(() -> counted(follower, "streams_broken") == before + 5);
     }
 
     private static CompletableFuture<Status> sendBytes(
@@ -457,33 +479,9 @@ final class BadInputClusterTest {
         }
         await().until(() -> cluster.node(follower).status().getElements() >= 20);
         long before = counted(follower, "connections_cut_off");
-        ManagedChannel channel = RawClient.channel(cluster.endpoint(follower));
+        ManagedChannel channel = RawClient.askingWithoutReading(cluster.endpoint(follower), "shop", "/large");
         try {
-            ClientCall<V1.ControlFrame, V1.ControlReply> call =
-                    channel.newCall(WhatnotGrpc.getControlMethod(), CallOptions.DEFAULT);
-            call.start(new ClientCall.Listener<>() {}, new Metadata());
-            V1.ControlFrame.Builder frame = V1.ControlFrame.newBuilder()
-                    .setHello(V1.Hello.newBuilder().setClient("deaf").setCluster("test"));
-            long id = 0;
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(40);
-            while (counted(follower, "connections_cut_off") == before && System.nanoTime() - end < 0) {
-                if (!call.isReady()) {
-                    Thread.onSpinWait();
-                    continue;
-                }
-                for (int i = 0; i < 100; i++) {
-                    frame.addCalls(V1.Call.newBuilder()
-                            .setId(++id)
-                            .setRead(V1.Read.newBuilder()
-                                    .setConsistency(V1.Consistency.CONSISTENCY_NODE)
-                                    .setList(V1.List.newBuilder()
-                                            .setNamespace("shop")
-                                            .setPath("/large")
-                                            .setValues(true))));
-                }
-                call.sendMessage(frame.build());
-                frame = V1.ControlFrame.newBuilder();
-            }
+            await().until(() -> counted(follower, "connections_cut_off") > before);
             assertThat(counted(follower, "connections_cut_off")).isEqualTo(before + 1);
         } finally {
             channel.shutdownNow();

@@ -59,7 +59,7 @@ final class DamagedSnapshotClusterTest {
 
             await().atMost(PATIENCE).until(() -> !cluster.fatal(behind).isEmpty());
             assertThat(cluster.fatal(behind).get(0))
-                    .contains("can't be used, and nothing was taken from it (its image is damaged or can't be read: the"
+                    .contains("is damaged and was not used (its image is damaged or can't be read: the"
                             + " image is damaged: its checksum is ");
             assertThat(cluster.node(behind).engine().state().elements().namespaces())
                     .isEmpty();

@@ -100,7 +100,7 @@ final class DocumentsTest {
     /** What is written in the test classes of each name, of all modules. */
     private static Map<String, String> testSources() throws IOException {
         Map<String, String> sources = new HashMap<>();
-        for (String module : List.of("core", "client-sdk", "raft-node")) {
+        for (String module : List.of("core", "client-sdk", "raft-node", "conf")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module))) {
                 for (Path file : files.filter(f -> f.toString().endsWith("Test.java")
                                 && f.toString().contains("src/test"))

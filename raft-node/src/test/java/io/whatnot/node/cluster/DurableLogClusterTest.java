@@ -168,9 +168,9 @@ final class DurableLogClusterTest {
                 assertThat(cluster.node(damaged).awaitExit()).isEqualTo(1);
             }
             assertThat(cluster.node(damaged).output())
-                    .contains("the node stops: the snapshot in " + image.getParent() + " can't be used, and nothing was"
-                            + " taken from it (its image is damaged or can't be read: ")
-                    .contains("If it can't be mended, remove " + log(damaged) + " and start the node again");
+                    .contains("the node stops: the snapshot in " + image.getParent() + " is damaged and was not used"
+                            + " (its image is damaged or can't be read: ")
+                    .contains("If you can't repair it, remove " + log(damaged) + " and start the node again");
             ns.put("/while", Value.of("the others go on"));
 
             delete(log(damaged));

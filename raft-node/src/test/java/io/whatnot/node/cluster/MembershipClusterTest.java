@@ -11,7 +11,8 @@ import io.whatnot.client.WatchSubscription;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.model.WatchEvent;
-import io.whatnot.node.raft.ForcedReformingTool;
+import io.whatnot.node.net.NodeTransport;
+import io.whatnot.node.raft.recovery.UnsafeRecoveryTool;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -309,9 +310,9 @@ final class MembershipClusterTest {
                 TestCluster strangers = TestCluster.of(folder.resolve("strangers"), 2)) {
             strangers.start(0); // waits to found a cluster of its own, by the name of this one
             refused(() -> operator.admin().addMember(strangers.raft(0)), "n1", "but the member at");
-            refused(() -> operator.admin().removeMember("n7"), "\"n7\" is no member; there are [n1, n2, n3]");
-            refused(() -> operator.admin().promote("n1x"), "\"n1x\" is no member");
-            refused(() -> operator.admin().transferLeadership("127.0.0.1:1"), "is no voter");
+            refused(() -> operator.admin().removeMember("n7"), "\"n7\" is not a member; the members are [n1, n2, n3]");
+            refused(() -> operator.admin().promote("n1x"), "\"n1x\" is not a member");
+            refused(() -> operator.admin().transferLeadership("127.0.0.1:1"), "is not a voter");
             refused(() -> operator.admin().addLearner("n1"), "n1 is a voter");
             assertThat(roles("voter")).containsExactly("n1", "n2", "n3");
         }
@@ -338,8 +339,7 @@ final class MembershipClusterTest {
 
         await().atMost(Duration.ofSeconds(20))
                 .until(() -> cluster.fatal(follower).stream()
-                        .anyMatch(why ->
-                                why.contains("the cluster has a voter at " + cluster.raft(follower) + " already")));
+                        .anyMatch(why -> why.contains("the cluster already has a voter at " + cluster.raft(follower))));
         assertThat(cluster.node(follower).status().getRole()).isEqualTo("joining");
     }
 
@@ -351,7 +351,7 @@ final class MembershipClusterTest {
 
         assertThatThrownBy(() -> cluster.startJoining(follower))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("founded its cluster")
+                .hasMessageContaining("belongs to a founding member")
                 .hasMessageContaining("Start it without --join");
     }
 
@@ -367,7 +367,7 @@ final class MembershipClusterTest {
         }
         assertThatThrownBy(() -> goOnWithout(survivor, dead)).hasMessageContaining("answers, so it is not dead");
         cluster.stop(dead);
-        assertThatThrownBy(() -> goOnWithout(survivor, dead)).hasMessageContaining("knows a leader");
+        assertThatThrownBy(() -> goOnWithout(survivor, dead)).hasMessageContaining("has a leader");
         cluster.stop(forgetful);
         await().atMost(Duration.ofSeconds(20))
                 .until(() -> !cluster.node(survivor).status().getRole().equals("leader"));
@@ -396,7 +396,7 @@ final class MembershipClusterTest {
     }
 
     private void goOnWithout(int through, int dead) throws IOException {
-        ForcedReformingTool.run("test", cluster.raft(through), List.of("n" + (dead + 1)));
+        UnsafeRecoveryTool.run("test", cluster.raft(through), List.of("n" + (dead + 1)), NodeTransport.PLAIN_TEXT);
     }
 
     @Test

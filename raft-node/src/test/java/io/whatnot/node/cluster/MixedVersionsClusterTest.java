@@ -87,7 +87,7 @@ final class MixedVersionsClusterTest {
         cluster.start(OLD, FeatureLevel.FIRST);
 
         assertThat(theWordOfTheOldNode())
-                .contains("its software is too old for its cluster")
+                .contains("its version is too old for its cluster")
                 .contains("the cluster is raised to feature level 2")
                 .contains("supports levels up to 1")
                 .contains("start the node with a version that supports level 2");
@@ -109,7 +109,7 @@ final class MixedVersionsClusterTest {
         cluster.start(OLD, FeatureLevel.FIRST);
 
         assertThat(theWordOfTheOldNode())
-                .contains("its software is too old for its cluster: the image is of feature level 2");
+                .contains("its version is too old for its cluster: the image is of feature level 2");
         othersGoOnAndTheOldNodeComesBackUpgraded();
     }
 

@@ -65,8 +65,7 @@ final class MoveToDiskClusterTest {
         }
 
         cluster.logOnDisk(false);
-        assertThatThrownBy(() -> cluster.start(0))
-                .hasMessageContaining("keeps its log on disk, and raft.log is memory");
+        assertThatThrownBy(() -> cluster.start(0)).hasMessageContaining("has a log on disk, but raft.log is memory");
         cluster.logOnDisk(true);
         cluster.startAll();
 

@@ -45,7 +45,8 @@ final class NodeLogClusterTest {
                     // Which of the two comes first depends on which follower notices the leader's death first.
                     .containsAnyOf(
                             "No longer following " + cluster.raftEndpoint(leader) + ": it does not answer.",
-                            "No longer following " + cluster.raftEndpoint(leader) + ": another node asks for votes.");
+                            "No longer following " + cluster.raftEndpoint(leader)
+                                    + ": another node has started an election.");
             for (int node = 0; node < 3; node++) {
                 List<String> lines = cluster.node(node).output().lines().toList();
                 assertThat(lines)

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  */
 public final class NodeProcess implements AutoCloseable {
     private static final int EXIT_SECONDS = 20;
+    private static final int DESCRIPTORS_USUAL = 4_096;
 
     private final Process process;
     private final Path log;
@@ -124,7 +125,21 @@ public final class NodeProcess implements AutoCloseable {
 
     /** Lets it write no file beyond so many bytes, as a disk without room would; not even the superuser's processes may. */
     void limitFiles(long bytes) throws IOException, InterruptedException {
-        int code = new ProcessBuilder("prlimit", "--pid=" + process.pid(), "--fsize=" + bytes)
+        limit("--fsize=" + bytes);
+    }
+
+    /** Lets it open no file and no connection, until {@link #allowDescriptors}; it keeps those that it has. */
+    void allowNoMoreDescriptors() throws IOException, InterruptedException {
+        limit("--nofile=3:" + DESCRIPTORS_USUAL);
+    }
+
+    /** Lets it open files and connections again. */
+    void allowDescriptors() throws IOException, InterruptedException {
+        limit("--nofile=" + DESCRIPTORS_USUAL + ":" + DESCRIPTORS_USUAL);
+    }
+
+    private void limit(String what) throws IOException, InterruptedException {
+        int code = new ProcessBuilder("prlimit", "--pid=" + process.pid(), what)
                 .inheritIO()
                 .start()
                 .waitFor();

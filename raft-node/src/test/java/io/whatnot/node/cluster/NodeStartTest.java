@@ -61,7 +61,7 @@ final class NodeStartTest {
             assertThat(node.awaitExit()).isEqualTo(COULD_NOT_START);
             assertThat(node.output())
                     .contains("the node can't start: can't listen for clients at " + client, "in use")
-                    .contains("Is a node running there already? Set listen.client to a free address of this machine");
+                    .contains("Is another node running there? Set listen.client to a free address of this machine");
         }
     }
 
@@ -73,8 +73,24 @@ final class NodeStartTest {
             assertThat(node.awaitExit()).isEqualTo(COULD_NOT_START);
             assertThat(node.output())
                     .contains("the node can't start: can't listen for other nodes at " + raft, "in use")
-                    .contains("Is a node running there already? Set listen.raft to a free address of this machine");
+                    .contains("Is another node running there? Set listen.raft to a free address of this machine");
         }
+    }
+
+    @Test
+    void aWrongLogLevelIsNamedWithItsFileAndARightOneIsUsed() throws Exception {
+        Path levels = folder.resolve("log.properties");
+        String config = "--config=" + Files.writeString(folder.resolve("node.yaml"), "cluster: test\n");
+        Files.writeString(levels, "root=loud");
+        NodeProcess wrong = start(data("data"), config);
+        assertThat(wrong.awaitExit()).isEqualTo(WRONG_CONFIGURATION);
+        assertThat(wrong.output()).startsWith(levels + ": the level of root is \"loud\"; write one of trace, ");
+
+        Files.writeString(levels, "root=info\nio.whatnot.node.NodeMain=off");
+        NodeProcess node = start(data("data"), config);
+        awaitServing();
+        assertThat(node.terminate()).isZero();
+        assertThat(node.output()).contains("This node is the leader").doesNotContain("NodeMain");
     }
 
     @Test
@@ -83,8 +99,8 @@ final class NodeStartTest {
         NodeProcess node = start(data("file"));
         assertThat(node.awaitExit()).isEqualTo(COULD_NOT_START);
         assertThat(node.output())
-                .contains("the node can't start: the data folder " + file + " can't be made")
-                .contains("Set data to a folder this user may write");
+                .contains("the node can't start: the data folder " + file + " can't be created")
+                .contains("Set data to a folder that this user may write to");
         assertThat(file).hasContent("not a folder");
     }
 
@@ -94,8 +110,8 @@ final class NodeStartTest {
         NodeProcess node = start("--data=/proc/self");
         assertThat(node.awaitExit()).isEqualTo(COULD_NOT_START);
         assertThat(node.output())
-                .contains("the node can't start: the data folder /proc/self can't be written")
-                .contains("Set data to ");
+                .contains("the node can't start: the data folder /proc/self is not writable")
+                .contains("set data to another folder");
     }
 
     @Test
@@ -115,7 +131,7 @@ final class NodeStartTest {
         NodeProcess node = start(data("data"), "--fresh");
         assertThat(node.awaitExit()).isEqualTo(COULD_NOT_START);
         assertThat(node.output())
-                .contains("the node can't start: the data folder " + folder.resolve("data") + " can't be emptied")
+                .contains("the files of an earlier run can't be deleted from the data folder " + folder.resolve("data"))
                 .contains(metadata.toString(), "set data to another folder");
     }
 
@@ -145,7 +161,7 @@ final class NodeStartTest {
         NodeProcess again = start(data("data"), "--cluster=another");
         assertThat(again.awaitExit()).isEqualTo(COULD_NOT_START);
         assertThat(again.output())
-                .contains("belongs to node n1 of cluster test, and this is node n1 of cluster another")
+                .contains("belongs to node n1 of cluster test, but this is node n1 of cluster another")
                 .contains("Set data to this node's own folder");
         assertThat(metadata).hasContent(before);
     }
@@ -159,7 +175,7 @@ final class NodeStartTest {
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> (one.output() + two.output()).contains("another")
                         && (one.output() + two.output()).contains("WARN"));
-        try (GrpcWire wire = new GrpcWire(PeerChannels::open)) {
+        try (GrpcWire wire = new GrpcWire(PeerChannels::open, PeerChannels::callingLoop)) {
             assertThat(wire.status(client).join().getRole()).isNotIn("leader", "follower");
             assertThat(wire.status(endpoints.get(0)).join().getRole()).isNotIn("leader", "follower");
         }
@@ -182,9 +198,10 @@ final class NodeStartTest {
         assertThat(node.awaitExit()).isEqualTo(WRONG_CONFIGURATION);
         assertThat(node.output())
                 .contains("the configuration has 6 problems:")
-                .contains(file + ":1: cluster is \"my cluster\"; a name is 1 to 63 of")
-                .contains(file + ":2: node is \"n9\", but nodes has only [n1]; use one of these, or add it there")
-                .contains(file + ":5: raft.electionTimeoutMilis is nothing that can be set; did you mean"
+                .contains(file + ":1: cluster is \"my cluster\"; a name has 1 to 63 characters of")
+                .contains(file + ":2: node is \"n9\", but nodes has only [n1]; use one of these names, or add the node"
+                        + " there")
+                .contains(file + ":5: raft.electionTimeoutMilis is an unknown setting; did you mean"
                         + " raft.electionTimeoutMillis?")
                 .contains(file + ":6: raft.snapshotEntries is \"many\"; write a whole number of entries from 100 to")
                 .contains(file + ":8: node n1: 127.0.0.1:7400 is already used by another endpoint under nodes")
@@ -206,7 +223,22 @@ final class NodeStartTest {
         NodeProcess node = begin("--config=" + folder.resolve("none.yaml"));
         assertThat(node.awaitExit()).isEqualTo(WRONG_CONFIGURATION);
         assertThat(node.output())
-                .contains(folder.resolve("none.yaml") + " is not there", "name another file with --config=");
+                .contains(folder.resolve("none.yaml") + " does not exist", "set the right file with --config=");
+    }
+
+    /** PackageTest runs it. */
+    @Test
+    void theServiceUnitAndThePageForOperatorsStartANodeByTheSameCommand() throws Exception {
+        Path root = Path.of("..");
+        String command = Files.readString(root.resolve("conf").resolve("whatnot.service"))
+                .lines()
+                .filter(line -> line.startsWith("ExecStart="))
+                .map(line -> line.replace("ExecStart=", ""))
+                .findFirst()
+                .orElseThrow();
+
+        assertThat(Files.readString(root.resolve("docs").resolve("operations.md")))
+                .contains("\n" + command + "\n");
     }
 
     // ---- words of the stories above
@@ -229,7 +261,7 @@ final class NodeStartTest {
     }
 
     private void awaitServing() {
-        try (GrpcWire wire = new GrpcWire(PeerChannels::open)) {
+        try (GrpcWire wire = new GrpcWire(PeerChannels::open, PeerChannels::callingLoop)) {
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> wire.status(client)
                             .handle((status, failure) -> failure == null ? status : V1.StatusReply.getDefaultInstance())

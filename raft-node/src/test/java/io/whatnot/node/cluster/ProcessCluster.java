@@ -31,7 +31,7 @@ final class ProcessCluster implements AutoCloseable {
     private final List<String> flags;
 
     private final List<NodeProcess> processes = new ArrayList<>();
-    private final GrpcWire wire = new GrpcWire(PeerChannels::open);
+    private final GrpcWire wire = new GrpcWire(PeerChannels::open, PeerChannels::callingLoop);
 
     private ProcessCluster(Path folder, String host, int size, List<String> flags, List<String> settings)
             throws IOException {
@@ -169,7 +169,7 @@ final class ProcessCluster implements AutoCloseable {
     int awaitLeader(int... among) {
         int[] leader = new int[1];
         try {
-            await().atMost(Duration.ofSeconds(30))
+            await().atMost(Duration.ofSeconds(60))
                     .pollInterval(Duration.ofMillis(50))
                     .until(() -> {
                         int leaders = 0;

@@ -3,7 +3,10 @@ package io.whatnot.node.cluster;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.netty.NegotiationType;
 import io.grpc.netty.NettyChannelBuilder;
 import io.whatnot.core.protocol.v1.V1;
@@ -35,7 +38,7 @@ final class RawClient implements FrameListener<V1.ControlReply>, AutoCloseable {
 
     private RawClient(String endpoint) {
         channel = channel(endpoint);
-        stream = GrpcStreams.client(WhatnotGrpc.newStub(channel)::control, this);
+        stream = GrpcStreams.client(WhatnotGrpc.newStub(channel)::control, this, () -> null);
     }
 
     static ManagedChannel channel(String endpoint) {
@@ -43,6 +46,31 @@ final class RawClient implements FrameListener<V1.ControlReply>, AutoCloseable {
                 .negotiationType(NegotiationType.PLAINTEXT)
                 .directExecutor()
                 .build();
+    }
+
+    /**
+     * Asks a hundred times for everything at a path, and reads no answer. All these reads wait for the leader's word, so all are let in before the first is answered.
+     */
+    static ManagedChannel askingWithoutReading(String endpoint, String namespace, String path) {
+        ManagedChannel channel = channel(endpoint);
+        ClientCall<V1.ControlFrame, V1.ControlReply> call =
+                channel.newCall(WhatnotGrpc.getControlMethod(), CallOptions.DEFAULT);
+        call.start(new ClientCall.Listener<>() {}, new Metadata());
+        V1.ControlFrame.Builder frame =
+                V1.ControlFrame.newBuilder().setHello(V1.Hello.newBuilder().setClient("deaf"));
+        for (int id = 1; id <= 100; id++) {
+            frame.addCalls(V1.Call.newBuilder()
+                    .setId(id)
+                    .setRead(V1.Read.newBuilder()
+                            .setConsistency(V1.Consistency.CONSISTENCY_LINEARIZABLE)
+                            .setList(V1.List.newBuilder()
+                                    .setNamespace(namespace)
+                                    .setPath(path)
+                                    .setLimit(1000)
+                                    .setValues(true))));
+        }
+        call.sendMessage(frame.build());
+        return channel;
     }
 
     /** A stream on which nothing was sent yet. */

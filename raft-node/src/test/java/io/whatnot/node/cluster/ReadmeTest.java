@@ -12,8 +12,8 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the README shows is what works. */
+/** What README and the page on embedded nodes show is what works. */
 @Tag("cluster")
 @Timeout(60)
 final class ReadmeTest {
@@ -32,7 +32,7 @@ final class ReadmeTest {
     @Test
     void theSnippetCompilesAndRunsAgainstACluster() throws Exception {
         try (TestCluster cluster = TestCluster.start(folder.resolve("cluster"), 3)) {
-            String snippet = snippet().replace("127.0.0.1:7400", cluster.endpoint(0));
+            String snippet = snippet("README.md").replace("127.0.0.1:7400", cluster.endpoint(0));
             assertThat(snippet).contains(cluster.endpoint(0));
 
             run(compile(snippet));
@@ -46,20 +46,52 @@ final class ReadmeTest {
         }
     }
 
-    private static String snippet() throws IOException {
-        Matcher block = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("..", "README.md")));
-        assertThat(block.find()).isTrue();
-        return block.group(1);
+    @Test
+    void theInstanceOfTheEmbeddedPageStartsAndServes() throws Exception {
+        String self = FreePorts.pairs(1).get(0);
+        String snippet = allSnippets("docs/embedded.md")
+                .replace("8080", "0")
+                .replace("10.0.0.7:7400", self)
+                .replace("10.0.0.5:7400", self)
+                .replace("/var/lib/shop/whatnot", folder.resolve("data").toString())
+                .replace(".data(", ".voters(1).data("); // the two others are not here
+
+        run(compile(snippet + "whatnot.createNamespace(\"shop\");\nserver.stop(0);\nwhatnot.close();\n"));
+
+        assertThat(folder.resolve("data")).isDirectoryContaining("glob:**/raft-metadata*");
+    }
+
+    private static String snippet(String page) throws IOException {
+        return snippets(page).get(0);
+    }
+
+    /** The snippets of a page as one: each goes on where the one before it ended. */
+    private static String allSnippets(String page) throws IOException {
+        List<String[]> parts = snippets(page).stream()
+                .map(snippet -> snippet.split("\n\n", 2)) // the imports and the code
+                .toList();
+        return parts.stream().map(part -> part[0]).collect(Collectors.joining("\n"))
+                + "\n\n"
+                + parts.stream().map(part -> part[1]).collect(Collectors.joining("\n"));
+    }
+
+    private static List<String> snippets(String page) throws IOException {
+        List<String> snippets = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
+                .matcher(Files.readString(Path.of("..").resolve(page)))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+        assertThat(snippets).isNotEmpty();
+        return snippets;
     }
 
     private Path compile(String snippet) throws IOException {
         Path source = folder.resolve("Snippet.java");
+        int code = snippet.indexOf("\n\n"); // after the imports
         Files.writeString(
                 source,
-                "import io.whatnot.client.*;\nimport io.whatnot.core.model.*;\nimport java.time.Duration;\n"
-                        + "public class Snippet {\n  public static void run() throws Exception {\n" + snippet
-                        + "  }\n}\n");
+                snippet.substring(0, code) + "\npublic class Snippet {\n  public static void run() throws Exception {"
+                        + snippet.substring(code) + "  }\n}\n");
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter messages = new StringWriter();
         boolean compiled = compiler.getTask(

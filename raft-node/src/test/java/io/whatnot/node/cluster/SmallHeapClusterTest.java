@@ -3,6 +3,7 @@ package io.whatnot.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.ManagedChannel;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
@@ -70,6 +71,29 @@ final class SmallHeapClusterTest {
                     return false;
                 }
             });
+        }
+    }
+
+    @Test
+    void aHundredClientsThatNeverReadDoNotFillTheHeap() throws Exception {
+        List<ManagedChannel> deaf = new ArrayList<>();
+        try (ProcessCluster cluster = ProcessCluster.start(folder, 3, List.of("-Xmx300m"));
+                NamespaceManager client = cluster.connect("reader")) {
+            Namespace namespace = client.namespace("shop");
+            for (int i = 0; i < 20; i++) {
+                namespace.put("/large/" + i, Value.of(new byte[60_000], ""));
+            }
+            for (int i = 0; i < 100; i++) {
+                deaf.add(RawClient.askingWithoutReading(cluster.endpoint(0), "shop", "/large"));
+            }
+            await("all but a few are cut off").atMost(Duration.ofSeconds(60)).until(() -> {
+                long cutOff = cluster.status(0).orElseThrow().getCountersOrDefault("connections_cut_off", 0);
+                return cutOff > 80;
+            });
+            assertThat(cluster.node(0).isAlive()).isTrue();
+            namespace.put("/again", Value.of("x"));
+        } finally {
+            deaf.forEach(ManagedChannel::shutdownNow);
         }
     }
 

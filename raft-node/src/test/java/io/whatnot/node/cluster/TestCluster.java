@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -37,6 +38,13 @@ final class TestCluster implements AutoCloseable {
     private final long autopilotDeadMillis;
     /** Where nodes that are started from now on keep their log. */
     private boolean logOnDisk = ClusterLog.ON_DISK;
+
+    private int electionMillis = 500;
+    private NodeConfig.@Nullable Tls tls;
+    /** Where each node serves HTTP, or null. */
+    private List<@Nullable String> http;
+
+    private NodeConfig.@Nullable Access access;
     /** Why each node could not go on. */
     private final List<Queue<String>> fatal = new ArrayList<>();
 
@@ -60,6 +68,7 @@ final class TestCluster implements AutoCloseable {
         this.folder = folder;
         this.nodes = new @Nullable WhatnotNode[size];
         this.snapshotEntries = snapshotEntries;
+        this.http = new ArrayList<>(Collections.nCopies(size, null));
         for (int i = 0; i < size; i++) {
             fatal.add(new ConcurrentLinkedQueue<>());
             members.add(new NodeConfig.Member("n" + (i + 1), endpoints.get(2 * i), endpoints.get(2 * i + 1)));
@@ -142,10 +151,13 @@ final class TestCluster implements AutoCloseable {
                 folder.resolve(self.id()),
                 self.client(),
                 self.raft(),
+                http.get(node),
                 known(node),
+                tls,
+                access,
                 10_000,
                 false,
-                500,
+                electionMillis,
                 200,
                 snapshotEntries,
                 64 << 20,
@@ -153,6 +165,7 @@ final class TestCluster implements AutoCloseable {
                 logOnDisk,
                 DIGEST_ENTRIES,
                 autopilotDeadMillis,
+                null,
                 false,
                 join);
     }
@@ -165,6 +178,26 @@ final class TestCluster implements AutoCloseable {
     /** Where nodes that are started from now on keep their log. */
     void logOnDisk(boolean onDisk) {
         logOnDisk = onDisk;
+    }
+
+    /** How the connections of nodes are encrypted that are started from now on; null: not at all. */
+    void tls(NodeConfig.@Nullable Tls tls) {
+        this.tls = tls;
+    }
+
+    /** Who may do what at nodes that are started from now on; null: everybody everything. */
+    void access(NodeConfig.@Nullable Access access) {
+        this.access = access;
+    }
+
+    /** Has nodes that are started from now on serve HTTP at these addresses. */
+    void http(List<String> addresses) {
+        http = List.copyOf(addresses);
+    }
+
+    /** The election timeout of nodes that are started from now on. A leader sends ten heartbeats in that time. */
+    void electionTimeout(int millis) {
+        electionMillis = millis;
     }
 
     /** Stops a node in good order; its memory is gone if its log is not on disk, its metadata is not. */

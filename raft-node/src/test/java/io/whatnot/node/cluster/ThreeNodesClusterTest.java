@@ -236,7 +236,7 @@ final class ThreeNodesClusterTest {
             }
 
             await().untilAsserted(() -> assertThat(cluster.fatal(wrong)).isNotEmpty());
-            assertThat(cluster.fatal(wrong).get(0)).contains("differs from that of 2 others, which agree");
+            assertThat(cluster.fatal(wrong).get(0)).contains("differs from the equal states of 2 other nodes");
             assertThat(cluster.fatal(leader)).isEmpty();
             assertThat(cluster.fatal((leader + 2) % 3)).isEmpty();
 

@@ -89,6 +89,25 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
+    void tensOfThousandsOfRequestsOfANewClientAllSucceedThoughTheLeaderIsKilled() throws Exception {
+        cluster = ProcessCluster.start(folder, 3);
+        int leader = cluster.awaitLeader();
+        try (NamespaceManager client = cluster.connect("client")) {
+            Namespace ns = client.namespace("shop");
+            List<CompletableFuture<Result.Written>> puts = new ArrayList<>();
+            for (int i = 0; i < 25_000; i++) {
+                puts.add(ns.putAsync("/n" + i % 1_000, Value.of("" + i), Put.with()));
+            }
+            puts.get(5_000).get(30, TimeUnit.SECONDS);
+            cluster.node(leader).kill();
+            for (CompletableFuture<Result.Written> put : puts) {
+                put.get(60, TimeUnit.SECONDS);
+            }
+            assertThat(ns.get("/n999").orElseThrow().version()).isEqualTo(25);
+        }
+    }
+
+    @Test
     void aFollowerThatWasPausedHoldsUpNobodyAndCatchesUp() throws Exception {
         cluster = ProcessCluster.start(folder, 3);
         int leader = cluster.awaitLeader();

@@ -82,9 +82,12 @@ final class ConfigReaderTest {
                         Path.of("somewhere"),
                         "127.0.0.1:7400",
                         "127.0.0.1:7401",
+                        null,
                         List.of(
                                 new NodeConfig.Member("n1", "127.0.0.1:7400", "127.0.0.1:7401"),
                                 new NodeConfig.Member("n2", "127.0.0.1:7410", "127.0.0.1:7411")),
+                        null,
+                        null,
                         10_000,
                         false,
                         1_000,
@@ -95,6 +98,7 @@ final class ConfigReaderTest {
                         false,
                         100_000,
                         0,
+                        null,
                         false,
                         false));
     }
@@ -188,19 +192,36 @@ final class ConfigReaderTest {
     }
 
     @Test
+    void aNodeThatFindsTheOthersByGossipNamesItselfAlone() throws ConfigException {
+        String self = "--nodes=n1=127.0.0.1:7400/127.0.0.1:7401";
+        NodeConfig config = read(GOOD, self, "--gossip.seeds=localhost:7401, [::1]:7401");
+
+        assertThat(config.gossip()).isEqualTo(new NodeConfig.Gossip(List.of("localhost:7401", "[::1]:7401"), 3));
+        assertThat(config.autopilotDeadMillis()).isEqualTo(600_000);
+        assertThat(read(GOOD, self, "--gossip.seeds=a:1", "--autopilot.deadAfterMillis=5s")
+                        .autopilotDeadMillis())
+                .isEqualTo(5_000);
+        assertThat(problem("", "--gossip.seeds=a:1")).contains("with gossip, nodes must list only this node");
+        assertThat(problem("", self, "--gossip.seeds=a")).contains("\"a\" is not an endpoint");
+        assertThat(problem("", self, "--gossip.seeds=a:1", "--join")).contains("remove join");
+        assertThat(problem("", self, "--gossip.seeds=a:1", "--gossip.voters=10"))
+                .contains("from 1 to 9");
+    }
+
+    @Test
     void joinIsASettingAndAFlagAndNotTogetherWithFresh() throws ConfigException {
         assertThat(read(GOOD, "--join").join()).isTrue();
         assertThat(read(GOOD + "join: true\n").join()).isTrue();
         assertThat(read(GOOD).join()).isFalse();
         assertThat(problem("join: soon\n")).contains("join is \"soon\"; write true or false");
-        assertThat(problem("", "--join", "--fresh")).contains("leave one of them out");
-        assertThat(problem("", "--join", "--nodes=n1=127.0.0.1:1/127.0.0.1:2")).contains("nodes has this node alone");
+        assertThat(problem("", "--join", "--fresh")).contains("remove one of them");
+        assertThat(problem("", "--join", "--nodes=n1=127.0.0.1:1/127.0.0.1:2")).contains("nodes lists only this node");
     }
 
     @Test
     void freshIsAFlagAlone() throws ConfigException {
         assertThat(read(GOOD, "--fresh").fresh()).isTrue();
-        assertThat(problem("fresh: true\n")).startsWith(at(1) + "fresh is nothing that can be set");
+        assertThat(problem("fresh: true\n")).startsWith(at(1) + "fresh is an unknown setting");
     }
 
     @Test
@@ -249,25 +270,30 @@ final class ConfigReaderTest {
 
         assertThat(problems)
                 .containsExactlyInAnyOrder(
-                        file() + ":1: cluster is \"no name\"; a name is 1 to 63 of A-Z a-z 0-9 . _ - and starts with a"
+                        file() + ":1: cluster is \"no name\"; a name has 1 to 63 characters of A-Z a-z 0-9 . _ - and"
+                                + " starts with a"
                                 + " letter or digit",
-                        file() + ":2: node is \"n3\", but nodes has only [n1, n1]; use one of these, or add it there",
+                        file()
+                                + ":2: node is \"n3\", but nodes has only [n1, n1]; use one of these names, or add the node"
+                                + " there",
                         file() + ":5: node n1: 127.0.0.1:7400 is already used by another endpoint under nodes;"
                                 + " give each its own port",
-                        file() + ":6: there are two nodes \"n1\"; give each its own name",
+                        file() + ":6: two nodes have the id \"n1\"; give each node its own id",
                         file() + ":6: node n1: \"127.0.0.1\" is not an endpoint: write host:port, such as"
                                 + " 10.0.0.5:7400 or [2001:db8::5]:7400",
                         file() + ":6: node n1: \"10.0.0.1:99999\" is not an endpoint: a port is a number"
                                 + " from 1 to 65535",
-                        file() + ":7: listn.client is nothing that can be set; did you mean listen.client?",
+                        file() + ":7: listn.client is an unknown setting; did you mean listen.client?",
                         file() + ":8: insecure is \"perhaps\"; write true or false",
                         file() + ":10: raft.electionTimeoutMillis is \"soon\"; write a whole number of milliseconds"
-                                + " from 50 to 60000, or one with ms, s or min behind it",
+                                + " from 50 to 60000; you can add the unit ms, s or min",
                         "by default: raft.logBytesMax is 536870912, but must be at least three times"
-                                + " raft.snapshotBytes, which is 1073741824 (" + file() + ":11), for the log is cut at"
-                                + " the snapshot before the last; raise the one or lower the other",
-                        "flag --raft.snapshotEntris sets nothing that is known; did you mean raft.snapshotEntries?",
-                        "argument \"verbose\" is none that is known: write --NAME=VALUE, --fresh or --join");
+                                + " raft.snapshotBytes, which is 1073741824 (" + file()
+                                + ":11), because the log contains"
+                                + " the entries since the last but one snapshot; raise raft.logBytesMax or lower"
+                                + " raft.snapshotBytes",
+                        "flag --raft.snapshotEntris is unknown; did you mean raft.snapshotEntries?",
+                        "argument \"verbose\" is invalid: write --NAME=VALUE, --fresh or --join");
     }
 
     @Test
@@ -296,13 +322,13 @@ final class ConfigReaderTest {
                 .singleElement()
                 .asString()
                 .startsWith("flag --" + key + ": " + key + " is empty: ")
-                .endsWith("Give it a value");
+                .endsWith("Set a value");
     }
 
     @Test
     void aListWithoutNodesIsRefused() {
         assertThat(problems("node: n1\ndata: there\nnodes: []\n"))
-                .containsExactly(file() + ":3: nodes is empty; write at least this node itself");
+                .containsExactly(file() + ":3: nodes is empty; add at least this node");
     }
 
     @ParameterizedTest
@@ -312,10 +338,13 @@ final class ConfigReaderTest {
         "raft.snapshot, raft.snapshotBytes",
         "clustr, cluster",
         "Node, node",
+        "ndoe, node",
+        "nodse, nodes",
+        "lsiten.cleint, listen.client",
     })
     void aFlagThatIsAlmostRightIsAnsweredWithTheRightOne(String wrong, String right) {
         assertThat(problems(GOOD, "--" + wrong + "=5"))
-                .containsExactly("flag --" + wrong + " sets nothing that is known; did you mean " + right + "?");
+                .containsExactly("flag --" + wrong + " is unknown; did you mean " + right + "?");
     }
 
     @Test
@@ -326,19 +355,21 @@ final class ConfigReaderTest {
         }
         assertThat(problems(GOOD + doubling))
                 .hasSizeLessThan(100)
-                .anyMatch(problem -> problem.endsWith("this is here more than once, by an alias; write it out"));
+                .anyMatch(problem ->
+                        problem.endsWith("this value is used several times by an alias; write it out each time"));
     }
 
     @Test
     void anEscapeThatIsCutShortIsTold() {
         assertThat(problems("cluster: \"\\u"))
-                .anyMatch(problem -> problem.startsWith(file() + " is no YAML: an escape"));
+                .anyMatch(problem -> problem.startsWith(file() + " is not YAML: it has an invalid escape"));
     }
 
     @Test
     void whatIsWithinEachOtherWithoutEndIsTold() {
         for (String deep : List.of("a: " + "[".repeat(100_000), "{a: ".repeat(50_000), "- ".repeat(10_000))) {
-            assertThat(problems(deep)).anyMatch(problem -> problem.startsWith(file() + ":1: more than 20 lists"));
+            assertThat(problems(deep))
+                    .anyMatch(problem -> problem.startsWith(file() + ":1: more than 20 nested lists"));
         }
     }
 
@@ -371,7 +402,7 @@ final class ConfigReaderTest {
 
         assertThat(problems(GOOD, "--nodes=n1=" + linkLocal + "/[::1]:7401", "--insecure=true"))
                 .singleElement(InstanceOfAssertFactories.STRING)
-                .contains("has a zone, which names a network interface of one machine")
+                .contains("has a zone, which is valid only on this machine")
                 .endsWith("use an address without a zone, or a host name");
         assertThat(read(GOOD, "--listen.client=" + linkLocal, "--insecure=true").listenClient())
                 .isEqualTo(linkLocal);
@@ -380,13 +411,13 @@ final class ConfigReaderTest {
     @Test
     void aNameLikeNoneIsAnsweredWithAllThatThereAre() {
         assertThat(problem("colour: blue\n"))
-                .startsWith(at(1) + "colour is nothing that can be set; known are cluster, node, data, ")
+                .startsWith(at(1) + "colour is an unknown setting; the settings are cluster, node, data, ")
                 .endsWith("autopilot.deadAfterMillis");
     }
 
     @Test
     void anUnknownSectionIsToldEvenIfThereIsNothingInIt() {
-        assertThat(problem("logging: {}\n")).startsWith(at(1) + "logging is nothing that can be set");
+        assertThat(problem("logging: {}\n")).startsWith(at(1) + "logging is an unknown setting");
     }
 
     @ParameterizedTest
@@ -424,21 +455,21 @@ final class ConfigReaderTest {
 
     @Test
     void whatIsToBeOneValueIsNoListAndNoSection() {
-        assertThat(problem("cluster: [a, b]\n")).isEqualTo(at(1) + "cluster is to be a single value");
-        assertThat(problem("cluster:\n  name: a\n")).isEqualTo(at(2) + "cluster is to be a single value");
-        assertThat(problem("raft: 5\n")).startsWith(at(1) + "raft is nothing that can be set");
+        assertThat(problem("cluster: [a, b]\n")).isEqualTo(at(1) + "cluster must be a single value");
+        assertThat(problem("cluster:\n  name: a\n")).isEqualTo(at(2) + "cluster must be a single value");
+        assertThat(problem("raft: 5\n")).startsWith(at(1) + "raft is an unknown setting");
     }
 
     @Test
     void whatIsToBeAListOfNodesIsOne() {
         assertThat(problems("node: n1\ndata: there\nnodes: n1\n"))
-                .contains(file() + ":3: nodes is to be a list of entries with id, client and raft");
+                .contains(file() + ":3: nodes must be a list of entries with id, client and raft");
         assertThat(problems("node: n1\ndata: there\nnodes:\n- n1\n"))
-                .contains(file() + ":4: a node is to have id, client and raft");
+                .contains(file() + ":4: a node must have id, client and raft");
         assertThat(problems("node: n1\ndata: there\nnodes:\n- {id: n1, client: \"127.0.0.1:1\"}\n"))
-                .contains(file() + ":4: a node has to have all of id, client and raft");
+                .contains(file() + ":4: a node must have id, client and raft");
         assertThat(problems(GOOD, "--nodes=n1"))
-                .contains("flag --nodes: \"n1\" is no node; write id=client/raft, as in"
+                .contains("flag --nodes: \"n1\" is not a node; write id=client/raft, as in"
                         + " n1=10.0.0.1:7400/10.0.0.1:7401");
     }
 
@@ -455,25 +486,26 @@ final class ConfigReaderTest {
               raft: "127.0.0.1:3"
             """))
                 .containsExactly(
-                        file() + ":7: a node has id, client and raft, and no rack; leave it out",
-                        file() + ":8: raft is set twice; leave one");
+                        file() + ":7: a node has only id, client and raft, not rack; remove it",
+                        file() + ":8: raft is set twice; remove one");
     }
 
     @Test
     void aFileThatIsAListIsRefused() {
-        assertThat(problems("- a\n- b\n")).contains(file() + ":1: expected names and values");
+        assertThat(problems("- a\n- b\n")).contains(file() + ":1: write settings as NAME: VALUE");
     }
 
     @Test
     void whatIsSetTwiceIsTold() {
-        assertThat(problem("cluster: a\ncluster: b\n")).isEqualTo(at(2) + "cluster is set twice; leave one");
+        assertThat(problem("cluster: a\ncluster: b\n")).isEqualTo(at(2) + "cluster is set twice; remove one");
         assertThat(problem("raft: {snapshotEntries: 100}\nraft.snapshotEntries: 200\n"))
-                .isEqualTo(at(2) + "raft.snapshotEntries is set twice; leave one");
+                .isEqualTo(at(2) + "raft.snapshotEntries is set twice; remove one");
     }
 
     @Test
     void whatIsAPartOfItselfIsTold() {
-        assertThat(problem("raft: &x {y: *x}\n")).isEqualTo(at(1) + "this is a part of itself; write it out");
+        assertThat(problem("raft: &x {y: *x}\n"))
+                .isEqualTo(at(1) + "this value contains itself by an alias; remove the alias");
     }
 
     @Test
@@ -484,7 +516,7 @@ final class ConfigReaderTest {
                                 ConfigException.class,
                                 () -> ConfigReader.read(List.of("--config=" + missing), Map.of()))
                         .problems())
-                .contains(missing + " is not there; name another file with --config=");
+                .containsExactly(missing + " does not exist; set the right file with --config=");
     }
 
     @Test
@@ -492,25 +524,24 @@ final class ConfigReaderTest {
         assertThat(catchThrowableOfType(
                                 ConfigException.class, () -> ConfigReader.read(List.of("--config=" + folder), Map.of()))
                         .problems())
-                .anySatisfy(problem -> assertThat(problem).startsWith(folder + " can't be read: "));
+                .singleElement(InstanceOfAssertFactories.STRING)
+                .startsWith(folder + " can't be read: ");
 
         Path latin = folder.resolve("latin.yaml");
         Files.write(latin, "cluster: Käse\n".getBytes(StandardCharsets.ISO_8859_1));
         assertThat(catchThrowableOfType(
                                 ConfigException.class, () -> ConfigReader.read(List.of("--config=" + latin), Map.of()))
                         .problems())
-                .anySatisfy(problem -> assertThat(problem).startsWith(latin + " can't be read: "));
+                .singleElement(InstanceOfAssertFactories.STRING)
+                .startsWith(latin + " can't be read: ");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"raft: {\n", "\tcluster: a\n", "cluster: *nobody\n", "cluster: \"open\n", "--- a\n--- b\n"})
     void whatIsNoYamlIsToldWithTheLine(String lines) {
-        List<String> problems = problems(GOOD + lines);
-
-        assertThat(problems)
-                .anySatisfy(problem -> assertThat(problem)
-                        .startsWith(file() + ":")
-                        .containsPattern(":[6-8]: no YAML from here on: .+; mend the line, or the one before it"));
+        assertThat(problem(lines))
+                .startsWith(file() + ":")
+                .containsPattern(":[6-8]: invalid YAML: .+; correct this line or the line before it");
     }
 
     @Test
@@ -518,16 +549,35 @@ final class ConfigReaderTest {
         String open = "listen: {client: \"0.0.0.0:7400\"}\n";
 
         assertThat(problem(open))
-                .startsWith(at(1) + "the node would listen at 0.0.0.0:7400, which is not this machine alone")
-                .endsWith("use 127.0.0.1 or [::1], or set insecure to true if its network is safe");
+                .startsWith(at(1) + "other machines can connect to 0.0.0.0:7400")
+                .endsWith("use 127.0.0.1 or [::1], or set insecure to true if your network is closed to strangers");
         assertThat(read(GOOD + open + "insecure: true\n").listenClient()).isEqualTo("0.0.0.0:7400");
+    }
+
+    @Test
+    void securityIsSetWholeOrNotAtAll() throws ConfigException {
+        String tls = "tls: {certificate: c.pem, key: c.key, authorities: ca.pem}\n";
+        String open = "listen: {client: \"0.0.0.0:7400\"}\n";
+
+        assertThat(read(GOOD + tls + "access: {administrators: \"ada, ben\"}\n" + open)
+                        .access())
+                .isEqualTo(new NodeConfig.Access(List.of("ada", "ben"), null, null, null));
+        assertThat(problem(tls + open)).contains("does not have both TLS and access control");
+        assertThat(problem("tls: {certificate: c.pem, key: c.key}\n")).startsWith("tls.authorities is not set");
+        assertThat(problem("tls: {clients: required}\n")).contains("tls.clients is required, but tls.certificate");
+        assertThat(problem("access: {administrators: ada}\n")).contains("but tls.certificate is not");
+        assertThat(problem(tls + "access: {auditLog: a}\n"))
+                .contains("access control is disabled: also set access.administrators");
+        assertThat(problem(tls + "access: {administrators: ada, jwtKeys: k, jwtIssuer: i}\n"))
+                .startsWith("access.jwtAudience is not set");
+        assertThat(problem(tls + "access: {administrators: " + "a".repeat(129) + "}\n"))
+                .contains("a name has at most 128");
     }
 
     @Test
     void clientsAndNodesAreServedAtDifferentPorts() {
         assertThat(problem("listen:\n  raft: \"127.0.0.1:7400\"\n"))
-                .isEqualTo(
-                        at(2) + "listen.client and listen.raft are both 127.0.0.1:7400; give each a port of its own");
+                .isEqualTo(at(2) + "listen.client and listen.raft are both 127.0.0.1:7400; give each its own port");
     }
 
     @Test

@@ -77,7 +77,7 @@ final class Client {
 
     /** The same by a name that others have, too, and with less patience or more. */
     NamespaceManager connectAs(String identity, Duration sessionTtl, Duration requestTimeout) {
-        return NamespaceManager.builder()
+        return Certificates.client()
                 .name(identity)
                 .cluster(FaultyCluster.NAME)
                 .sessionTtl(sessionTtl)
@@ -87,12 +87,22 @@ final class Client {
 
     /** A session by way of one node, mostly a follower, which is left only when it fails. */
     NamespaceManager connectToAnyNode(String what, Duration sessionTtl) {
-        return NamespaceManager.builder()
+        return Certificates.client()
                 .name(name + "-" + what)
                 .cluster(FaultyCluster.NAME)
                 .sessionTtl(sessionTtl)
                 .requestTimeout(Duration.ofSeconds(15))
                 .followLeader(false)
+                .connect(endpoints);
+    }
+
+    /** A session of the user whose rights come and go. */
+    NamespaceManager connectAsUser(Duration sessionTtl) {
+        return Certificates.client(Certificates.user(name))
+                .name(name + "-user")
+                .cluster(FaultyCluster.NAME)
+                .sessionTtl(sessionTtl)
+                .requestTimeout(Duration.ofSeconds(15))
                 .connect(endpoints);
     }
 

@@ -29,6 +29,7 @@ final class ClientProcess {
     private final Random random;
     private final List<Thread> threads = new ArrayList<>();
     private final List<WatchLoad> watches = new ArrayList<>();
+    private final List<CacheLoad> caches = new ArrayList<>();
     private final List<Load> loads = new ArrayList<>();
 
     private ClientProcess(Client client, long seed) {
@@ -50,9 +51,14 @@ final class ClientProcess {
                 NamespaceManager watcher = client.connect("watcher", Duration.ofSeconds(4));
                 NamespaceManager waiter = client.connectToAnyNode("waiter", Duration.ofSeconds(4));
                 NamespaceManager other = client.connectToAnyNode("other", Duration.ofSeconds(4));
+                NamespaceManager user = client.connectAsUser(Duration.ofSeconds(4));
                 BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             begin(Client.namespace(writer), Client.namespace(holder), Client.namespace(watcher), counters);
             begin(new WaitLoad(client, Client.namespace(waiter), client.name() + "-w0"), 100);
+            if (Certificates.areUsed()) {
+                begin(new RightsLoad(client, writer), 100);
+                begin(new RightsUseLoad(client, Client.namespace(user)), 20);
+            }
             begin(new WaitLoad(client, Client.namespace(other), client.name() + "-w1"), 100);
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 String[] words = line.split(" ", -1);
@@ -61,8 +67,12 @@ final class ClientProcess {
                     case "nodes" -> client.nodesAreAt(words[1]);
                     case "stop" -> stop();
                     case "finish" -> {
+                        Revision last = new Revision(Long.parseLong(words[1]));
                         for (WatchLoad watch : watches) {
-                            watch.conclude(new Revision(Long.parseLong(words[1])));
+                            watch.conclude(last);
+                        }
+                        for (CacheLoad cache : caches) {
+                            cache.conclude(last);
                         }
                         loads.forEach(Load::close);
                         return;
@@ -101,6 +111,9 @@ final class ClientProcess {
             WatchLoad watch = new WatchLoad(client, watcher, resumes);
             watches.add(watch);
             begin(watch, 1);
+            CacheLoad cache = new CacheLoad(client, watcher);
+            caches.add(cache);
+            begin(cache, 1);
         }
     }
 

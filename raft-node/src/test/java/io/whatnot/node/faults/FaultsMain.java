@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  */
 final class FaultsMain {
     private static final String USAGE =
-            "--seconds S --seed N --nodes 3|5 [--log memory|rocksdb] [--faults kill,pause,...]";
+            "--seconds S --seed N --nodes 3|5 [--log memory|rocksdb] [--secure] [--faults kill,pause,...]";
 
     private FaultsMain() {}
 
@@ -53,7 +53,13 @@ final class FaultsMain {
         int nodes = 3;
         FaultyCluster.LogKept log = FaultyCluster.LogKept.MEMORY;
         String faults = Arrays.stream(Fault.values()).map(Fault::toString).collect(Collectors.joining(","));
+        boolean secure = false;
         for (int i = 0; i < arguments.length; i += 2) {
+            if (arguments[i].equals("--secure")) {
+                secure = true;
+                i--;
+                continue;
+            }
             if (i + 1 == arguments.length) {
                 throw new IllegalArgumentException("there is nothing behind " + arguments[i]);
             }
@@ -72,6 +78,6 @@ final class FaultsMain {
         }
         Path target = Files.createDirectories(Path.of("target", "faults").toAbsolutePath());
         Path folder = Files.createTempDirectory(target, "seed-" + seed + "-");
-        return new FaultsRun.Plan(Duration.ofSeconds(seconds), seed, nodes, log, Fault.parse(faults), folder);
+        return new FaultsRun.Plan(Duration.ofSeconds(seconds), seed, nodes, log, Fault.parse(faults), secure, folder);
     }
 }

@@ -42,9 +42,17 @@ final class FaultsRun {
      *
      * @param time for how long faults are inflicted
      * @param seed all chance of the faults; what happens besides is up to the machine
+     * @param secure whether with TLS and access control
      * @param folder everything that the run leaves behind
      */
-    record Plan(Duration time, long seed, int nodes, FaultyCluster.LogKept log, List<Fault> faults, Path folder) {}
+    record Plan(
+            Duration time,
+            long seed,
+            int nodes,
+            FaultyCluster.LogKept log,
+            List<Fault> faults,
+            boolean secure,
+            Path folder) {}
 
     /**
      * What came of it.
@@ -81,9 +89,12 @@ final class FaultsRun {
         int faults;
         Judgement.There there;
         try (FaultyNetwork network = FaultyNetwork.of(plan.nodes(), plan.nodes() + CLIENTS, plan.seed());
+                Certificates certificates =
+                        Certificates.use(plan.secure(), plan.folder().resolve("certificates"), network);
                 ProtectedCounters counters = new ProtectedCounters(
                         network.spareAddress(), words -> violated("W3 a protected counter", words));
                 FaultyCluster cluster = FaultyCluster.start(network, plan.folder(), plan.log())) {
+            out.accept(certificates.summary());
             if (!cluster.await(START, () -> cluster.disturbance() == null)) {
                 throw new IllegalStateException("the cluster does not come up: " + cluster.disturbance());
             }
@@ -176,7 +187,7 @@ final class FaultsRun {
     /** Who asks for more leases than a burst, and comes back when he is told to, gets them all. */
     private void stormsAreServed(FaultyCluster cluster) throws InterruptedException {
         try (NamespaceManager last = cluster.connect(RateLoad.IDENTITY)) {
-            LeaseRequest request = last.namespace("faults").lease(RateLoad.ROOT).waitTimeout(Duration.ZERO);
+            LeaseRequest request = last.namespace("faults").lease(RateLoad.ROOT).waitTimeout(RateLoad.PATIENCE);
             for (int i = 0; i < 2 * RateLoad.PATH_BURST; i++) {
                 request.acquire().close();
             }

@@ -26,11 +26,12 @@ final class FaultsTest {
                 FaultyCluster.LogKept.MEMORY,
                 Fault.parse(
                         "kill-leader,kill-follower,pause-leader,leader-alone,one-way,kill-client,break-connections"),
+                true,
                 Files.createTempDirectory(folder, "test-"));
         List<String> printed = new ArrayList<>();
         FaultsRun run = new FaultsRun(plan, printed::add);
         FaultsRun.Outcome outcome = run.run();
-        run.writeReport(outcome, "scripts/faults --seconds 35 --seed 1 --nodes 3", printed);
+        run.writeReport(outcome, "scripts/faults --seconds 35 --seed 1 --nodes 3 --secure", printed);
 
         assertThat(outcome.violations()).as(String.join("\n", printed)).isEmpty();
         assertThat(outcome.faults()).isGreaterThan(2);

@@ -51,10 +51,13 @@ final class FaultyClients implements AutoCloseable {
         Path hosts = network.writeHosts(network.nodes() + client, folder.resolve("c" + (client + 1) + ".hosts"));
         Path history = folder.resolve(name + ".history");
         histories.add(history);
+        List<String> flags = new ArrayList<>(
+                List.of("-Djdk.net.hosts.file=" + hosts, "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"));
+        flags.addAll(Certificates.ofClient());
         return NodeProcess.start(
                 folder.resolve("c" + (client + 1) + ".log"),
                 ClientProcess.class,
-                List.of("-Djdk.net.hosts.file=" + hosts, "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"),
+                flags,
                 List.of(
                         name,
                         endpoints(),

@@ -5,7 +5,6 @@ import io.whatnot.core.model.Revision;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.node.cluster.NodeProcess;
-import io.whatnot.node.net.PeerChannels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -49,7 +48,7 @@ final class FaultyCluster implements AutoCloseable {
 
     private final TreeSet<Integer> down = new TreeSet<>();
     private final TreeSet<Integer> away = new TreeSet<>();
-    private final GrpcWire wire = new GrpcWire(PeerChannels::open);
+    private final GrpcWire wire = Certificates.wire();
 
     private FaultyCluster(FaultyNetwork network, Path folder, LogKept kept) {
         this.network = network;
@@ -91,6 +90,7 @@ final class FaultyCluster implements AutoCloseable {
                 // so small that whoever was away for some seconds needs a snapshot, and replicas are compared often
                 "--raft.snapshotEntries=1500",
                 "--raft.digestEntries=1000"));
+        arguments.addAll(Certificates.ofNode());
         if (kept == LogKept.ROCKSDB) {
             arguments.add("--raft.log=rocksdb");
         }
@@ -304,7 +304,7 @@ final class FaultyCluster implements AutoCloseable {
     }
 
     private static NamespaceManager.Builder builder(String name) {
-        return NamespaceManager.builder()
+        return Certificates.client()
                 .name(name)
                 .cluster(NAME)
                 .sessionTtl(Duration.ofSeconds(4))

@@ -16,12 +16,14 @@ final class Judgement {
     private final RegisterChecker registers;
     private final LeaseChecker leases;
     private final WatchStreamChecker watches;
+    private final DigestChecker digests;
     private final UniqueChecker names;
     private final ListChecker lists;
     private final DeadlockChecker deadlocks;
     private final PoolChecker pools;
     private final PruneChecker prunes;
     private final RateChecker rates;
+    private final RightsChecker rights;
     private final List<String> violations = new ArrayList<>();
     private final Map<String, String> kinds = new HashMap<>();
     private final Map<String, String> registerPaths = new HashMap<>();
@@ -38,12 +40,14 @@ final class Judgement {
         registers = new RegisterChecker(losses, this::violated);
         leases = new LeaseChecker(losses, this::violated);
         watches = new WatchStreamChecker(this::violated);
+        digests = new DigestChecker(this::violated);
         names = new UniqueChecker(losses, this::violated);
         lists = new ListChecker(losses, this::violated);
         deadlocks = new DeadlockChecker(losses, this::violated);
         pools = new PoolChecker(losses, this::violated);
         prunes = new PruneChecker(losses, this::violated);
         rates = new RateChecker(losses, leaders, this::violated);
+        rights = new RightsChecker(this::violated);
     }
 
     void violated(String guarantee, String words) {
@@ -80,7 +84,13 @@ final class Judgement {
                 pools.proven(line);
                 prunes.proven(line);
             }
-            case 'w' -> watches.told(line);
+            case 'w' -> {
+                if (line.word(0).equals("digest")) {
+                    digests.noted(line);
+                } else {
+                    watches.told(line);
+                }
+            }
             case 'v' -> violated("as a client saw it", line.toString());
             default -> throw new IllegalArgumentException("no line of a history: " + line);
         }
@@ -110,6 +120,7 @@ final class Judgement {
             case "unique" -> names.begin(line);
             case "policy", "seek", "touch", "set", "guard" -> prunes.begin(line);
             case "rates", "rated" -> rates.begin(line);
+            case "right", "rightful" -> rights.begin(line);
             case "ephemeral", "pool", "wait" -> {
                 // ephemeral elements must all be gone in the end, whatever was answered; pools may be refused; whoever
                 // waits
@@ -141,6 +152,7 @@ final class Judgement {
             case "storm", "held" -> deadlocks.answered(line);
             case "policy", "seek", "touch", "set", "guard" -> prunes.answer(line);
             case "rates", "rated" -> rates.answer(line);
+            case "right", "rightful" -> rights.answer(line);
             default -> {
                 // a claim that was refused, a pool, an ephemeral element
             }
@@ -172,6 +184,7 @@ final class Judgement {
         pools.conclude();
         prunes.conclude();
         rates.conclude();
+        rights.conclude();
     }
 
     long operations() {
@@ -199,11 +212,13 @@ final class Judgement {
                 registers.judged() + " operations on registers, put in order",
                 leases.summary(),
                 watches.summary(),
+                digests.summary(),
                 names.summary(),
                 lists.judged() + " transactions, put in order",
                 deadlocks.summary(),
                 pools.summary(),
                 prunes.summary(),
-                rates.summary());
+                rates.summary(),
+                rights.summary());
     }
 }

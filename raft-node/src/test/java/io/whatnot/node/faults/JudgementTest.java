@@ -252,6 +252,17 @@ final class JudgementTest {
     // ---- watches
 
     @Test
+    void cachesThatDifferAtTheSameRevisionAreFound() {
+        assertThat(judged("c1 50 w 1 digest 8 00ff", "c2 60 w 1 digest 8 00ff", "c2 70 w 1 digest 16 0001")
+                        .violations())
+                .isEmpty();
+        assertThat(judged("c1 50 w 1 digest 8 00ff", "c2 60 w 1 digest 8 00fe").violations())
+                .singleElement()
+                .asString()
+                .startsWith("I10 ");
+    }
+
+    @Test
     void anAcknowledgedChangeThatAWatchWasNotToldOfIsFound() {
         registers = Map.of(KEY, new RegisterChecker.Listed("b", 2, 9));
         assertThat(judged(

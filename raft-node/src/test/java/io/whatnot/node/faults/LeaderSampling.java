@@ -2,7 +2,6 @@ package io.whatnot.node.faults;
 
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.GrpcWire;
-import io.whatnot.node.net.PeerChannels;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -18,7 +17,7 @@ final class LeaderSampling implements AutoCloseable {
 
     private final FaultyNetwork network;
     private final Leaders leaders;
-    private final GrpcWire wire = new GrpcWire(PeerChannels::open);
+    private final GrpcWire wire = Certificates.wire();
     private final Thread thread = new Thread(this::run, "leader-sampling");
     private volatile boolean closed;
     private final AtomicLong samples = new AtomicLong();

@@ -44,6 +44,9 @@ final class RateLoad implements Load {
             "pathBurst",
             (long) PATH_BURST);
 
+    /** How long the SDK may ask again for a lease that is refused. Who doesn't want to wait is told at once. */
+    static final Duration PATIENCE = Duration.ofSeconds(15);
+
     private static final int AT_ONCE = 6;
     private static final int PATHS = 8;
     private static final long STORM_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
@@ -56,7 +59,7 @@ final class RateLoad implements Load {
 
     RateLoad(Client client) {
         this.client = client;
-        this.patient = client.connectAs(IDENTITY, Duration.ofSeconds(4), Duration.ofSeconds(15));
+        this.patient = client.connectAs(IDENTITY, Duration.ofSeconds(4), PATIENCE);
         this.hasty = client.connectAs(IDENTITY, Duration.ofSeconds(4), Duration.ofMillis(200));
     }
 
@@ -105,7 +108,7 @@ final class RateLoad implements Load {
         return Client.namespace(manager)
                 .lease(path)
                 .shared()
-                .waitTimeout(Duration.ZERO)
+                .waitTimeout(manager == patient ? PATIENCE : Duration.ZERO)
                 .acquireAsync()
                 .handle((lease, failure) -> {
                     if (lease != null) {

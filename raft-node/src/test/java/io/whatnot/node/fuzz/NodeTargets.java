@@ -3,17 +3,21 @@ package io.whatnot.node.fuzz;
 import io.whatnot.core.fuzz.FuzzTarget;
 import io.whatnot.core.fuzz.FuzzTargets;
 import io.whatnot.core.wire.Endpoints;
+import io.whatnot.node.access.AccessTargets;
 import io.whatnot.node.config.ConfigException;
 import io.whatnot.node.config.ConfigReader;
 import io.whatnot.node.config.NodeConfig;
+import io.whatnot.node.http.HttpTargets;
 import io.whatnot.node.raft.RaftTargets;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -22,8 +26,13 @@ public final class NodeTargets implements FuzzTargets {
     @Override
     public Map<String, FuzzTarget> targets() {
         Map<String, FuzzTarget> targets = new TreeMap<>();
+        targets.put("certificate", AccessTargets::certificate);
+        targets.put("cluster-token", AccessTargets::clusterToken);
+        targets.put("tls-handshake", AccessTargets::handshake);
+        targets.put("web-token", AccessTargets::webToken);
         targets.put("configuration", NodeTargets::configuration);
         targets.put("endpoint", NodeTargets::endpoint);
+        targets.put("http", HttpTargets::http);
         targets.put("raft-message", RaftTargets::message);
         targets.put("raft-stream", RaftTargets::stream);
         targets.put("raft-metadata", RaftTargets::metadata);
@@ -56,24 +65,48 @@ public final class NodeTargets implements FuzzTargets {
         String nodes = config.nodes().stream()
                 .map(node -> node.id() + "=" + node.client() + "/" + node.raft())
                 .collect(Collectors.joining(","));
-        return ConfigReader.read(
-                List.of(
-                        "--cluster=" + config.cluster(),
-                        "--node=" + config.node(),
-                        "--data=" + config.data(),
-                        "--listen.client=" + config.listenClient(),
-                        "--listen.raft=" + config.listenRaft(),
-                        "--nodes=" + nodes,
-                        "--insecure=true",
-                        "--connectionsMax=" + config.connectionsMax(),
-                        "--queueLog=" + config.queueLog(),
-                        "--raft.electionTimeoutMillis=" + config.electionTimeoutMillis(),
-                        "--raft.electionDelayMillisMax=" + config.electionDelayMillisMax(),
-                        "--raft.snapshotEntries=" + config.snapshotEntries(),
-                        "--raft.snapshotBytes=" + config.snapshotBytes(),
-                        "--raft.logBytesMax=" + config.logBytesMax(),
-                        "--raft.digestEntries=" + config.digestEntries()),
-                Map.of());
+        List<String> flags = new ArrayList<>(security(config));
+        flags.addAll(List.of(
+                "--cluster=" + config.cluster(),
+                "--node=" + config.node(),
+                "--data=" + config.data(),
+                "--listen.client=" + config.listenClient(),
+                "--listen.raft=" + config.listenRaft(),
+                "--nodes=" + nodes,
+                "--insecure=true",
+                "--connectionsMax=" + config.connectionsMax(),
+                "--queueLog=" + config.queueLog(),
+                "--raft.electionTimeoutMillis=" + config.electionTimeoutMillis(),
+                "--raft.electionDelayMillisMax=" + config.electionDelayMillisMax(),
+                "--raft.snapshotEntries=" + config.snapshotEntries(),
+                "--raft.snapshotBytes=" + config.snapshotBytes(),
+                "--raft.logBytesMax=" + config.logBytesMax(),
+                "--raft.digestEntries=" + config.digestEntries()));
+        return ConfigReader.read(flags, Map.of());
+    }
+
+    private static List<String> security(NodeConfig config) {
+        List<String> flags = new ArrayList<>();
+        NodeConfig.Tls tls = config.tls();
+        if (tls != null) {
+            flags.add("--tls.certificate=" + tls.certificate());
+            flags.add("--tls.key=" + tls.key());
+            flags.add("--tls.authorities=" + tls.authorities());
+            flags.add("--tls.clients=" + (tls.clientsShow() ? "required" : "optional"));
+        }
+        NodeConfig.Access access = config.access();
+        if (access != null) {
+            flags.add("--access.administrators=" + String.join(",", access.administrators()));
+            flags.add("--access.passwordFile=" + Objects.toString(access.passwordFile(), ""));
+            flags.add("--access.auditLog=" + Objects.toString(access.auditLog(), ""));
+            NodeConfig.Jwt jwt = access.jwt();
+            if (jwt != null) {
+                flags.add("--access.jwtKeys=" + jwt.keys());
+                flags.add("--access.jwtIssuer=" + jwt.issuer());
+                flags.add("--access.jwtAudience=" + jwt.audience());
+            }
+        }
+        return flags;
     }
 
     /** What is taken for an endpoint is one for gRPC, too, which reads it as the authority of a URI. */

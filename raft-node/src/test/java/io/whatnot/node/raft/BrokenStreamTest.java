@@ -2,7 +2,6 @@ package io.whatnot.node.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
-import static org.awaitility.Awaitility.await;
 
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.core.NodeImpl;
@@ -18,16 +17,25 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.time.SystemScheduler;
+import io.whatnot.node.raft.log.LostState;
+import io.whatnot.node.raft.log.MetadataFile;
+import io.whatnot.node.raft.log.MetadataStorage;
+import io.whatnot.node.raft.log.RaftMetadata;
+import io.whatnot.node.raft.recovery.Elections;
+import io.whatnot.node.raft.transport.RaftNodeOptions;
+import io.whatnot.node.raft.transport.RaftRpcClient;
+import io.whatnot.node.raft.transport.RaftRpcServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,8 +55,7 @@ final class BrokenStreamTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final SystemScheduler scheduler = new SystemScheduler("broken-stream");
     private final RaftRpcClient leader = new RaftRpcClient();
-    private final CountDownLatch held = new CountDownLatch(1);
-    private final CountDownLatch letGo = new CountDownLatch(1);
+    private final CompletableFuture<RpcRequestClosure> held = new CompletableFuture<>();
 
     @SuppressWarnings("NullAway.Init")
     private RaftRpcServer server;
@@ -56,7 +63,7 @@ final class BrokenStreamTest {
     @SuppressWarnings("NullAway.Init")
     private Follower follower;
 
-    /** Takes what it is sent, but holds on to one request until it is told to let go. */
+    /** Answers what it is sent at once, but for one request, as if that were still being written to the log. */
     private final class Follower extends NodeImpl {
         Follower(PeerId self) {
             super(GROUP, self);
@@ -68,28 +75,28 @@ final class BrokenStreamTest {
         }
 
         @Override
-        public Message handleAppendEntriesRequest(AppendEntriesRequest request, RpcRequestClosure done) {
+        public @Nullable Message handleAppendEntriesRequest(AppendEntriesRequest request, RpcRequestClosure done) {
             if (request.getPrevLogIndex() == HELD) {
-                held.countDown();
-                try {
-                    letGo.await();
-                } catch (InterruptedException e) {
-                    throw new AssertionError(e);
-                }
+                held.complete(done);
+                return null;
             }
-            return AppendEntriesResponse.newBuilder()
-                    .setTerm(1)
-                    .setSuccess(true)
-                    .setLastLogIndex(request.getPrevLogIndex())
-                    .build();
+            return answer(request.getPrevLogIndex());
         }
+    }
+
+    private static AppendEntriesResponse answer(long index) {
+        return AppendEntriesResponse.newBuilder()
+                .setTerm(1)
+                .setSuccess(true)
+                .setLastLogIndex(index)
+                .build();
     }
 
     @BeforeEach
     void start() throws Exception {
         server = new RaftRpcServer("test", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), threads);
         server.listen();
-        leader.configure(new RaftNodeOptions("test", "n1", null));
+        leader.configure(new RaftNodeOptions("test", "n1", null, false));
         RaftLog.keepDescriptionsIn(folder.resolve("volatile")); // perhaps this is the first node of the process
         PeerId self = new PeerId("127.0.0.1", server.boundPort());
         NodeManager.getInstance().addAddress(self.getEndpoint());
@@ -100,19 +107,18 @@ final class BrokenStreamTest {
             throw new AssertionError(why);
         };
         MetadataStorage metadata = new MetadataStorage(new MetadataFile(folder), blank, fatal);
-        Amnesia amnesia = new Amnesia(blank, 1, false, scheduler, 0);
+        LostState lostState = new LostState(blank, 1, false, scheduler, 0);
         RaftProcessors.register(
                 server,
                 threads,
-                amnesia,
-                new Elections(self.toString(), metadata, amnesia),
+                lostState,
+                new Elections(self.toString(), metadata, lostState),
                 () -> true,
                 List.of(new NodeLevels("n2", FeatureLevel.NEWEST, new HeapGauge(0), List::of, leader)));
     }
 
     @AfterEach
     void stop() {
-        letGo.countDown();
         NodeManager.getInstance().remove(follower);
         NodeManager.getInstance().removeAddress(follower.getNodeId().getPeerId().getEndpoint());
         leader.shutdown();
@@ -157,12 +163,14 @@ final class BrokenStreamTest {
         assertThat(append(1).get(10, TimeUnit.SECONDS)).isInstanceOf(AppendEntriesResponse.class);
         append(HELD);
         append(3);
-        assertThat(held.await(10, TimeUnit.SECONDS)).isTrue();
+        RpcRequestClosure unanswered = held.get(10, TimeUnit.SECONDS);
 
         leader.closeConnection(endpoint());
         CompletableFuture<Object> first = append(4);
-        await().during(Duration.ofMillis(500)).until(() -> !first.isDone()); // its turn comes after what is held
-        letGo.countDown();
+        assertThat(first) // answers keep the order of requests
+                .failsWithin(Duration.ofMillis(500))
+                .withThrowableOfType(TimeoutException.class);
+        unanswered.sendResponse(answer(HELD));
         CompletableFuture<Object> second = append(5);
 
         assertThat(first)

@@ -13,6 +13,13 @@ import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
+import io.whatnot.node.net.NodeTransport;
+import io.whatnot.node.raft.log.MetadataFile;
+import io.whatnot.node.raft.log.RaftMetadata;
+import io.whatnot.node.raft.log.SizedLogStorage;
+import io.whatnot.node.raft.transport.PeerIds;
+import io.whatnot.node.raft.transport.RaftNodeOptions;
+import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.v1.RaftMessages;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -115,7 +122,9 @@ final class RaftLogTest {
                         FeatureLevel.NEWEST,
                         fresh,
                         false,
-                        0),
+                        0,
+                        null,
+                        NodeTransport.PLAIN_TEXT),
                 why -> {});
         logs.add(log);
         return log;
@@ -175,7 +184,9 @@ final class RaftLogTest {
                         FeatureLevel.NEWEST,
                         false,
                         true,
-                        0),
+                        0,
+                        null,
+                        NodeTransport.PLAIN_TEXT),
                 why -> {});
         logs.add(joins);
         start(joins);
@@ -207,18 +218,18 @@ final class RaftLogTest {
         String endpoint = endpoint("127.0.0.1");
         open("shop", "n1", endpoint, endpoint, false);
         RaftRpcClient client = new RaftRpcClient();
-        client.configure(new RaftNodeOptions("shop", "n2", null));
+        client.configure(new RaftNodeOptions("shop", "n2", null, false));
         try {
             for (String nowhere : List.of("", "nowhere", "127.0.0.1:", "127.0.0.1:7aft", ":7401")) {
                 Object answer = client.invokeSync(
-                        RaftLog.peer(endpoint).getEndpoint(),
+                        PeerIds.of(endpoint).getEndpoint(),
                         RaftMessages.RejoinRequest.newBuilder().setNode(nowhere).build(),
                         new InvokeContext(),
                         20_000);
 
                 assertThat(answer)
                         .isEqualTo(RaftMessages.RejoinResponse.newBuilder()
-                                .setProblem("\"" + nowhere + "\" is no host:port of a node")
+                                .setProblem("\"" + nowhere + "\" is not host:port of a node")
                                 .build());
             }
         } finally {
@@ -292,7 +303,7 @@ final class RaftLogTest {
         for (String[] other : new String[][] {{"shop", "n2"}, {"market", "n1"}}) {
             assertThatThrownBy(() -> open(other[0], other[1]))
                     .isInstanceOf(IOException.class)
-                    .hasMessage("the data folder " + folder + " belongs to node n1 of cluster shop, and this is node "
+                    .hasMessage("the data folder " + folder + " belongs to node n1 of cluster shop, but this is node "
                             + other[1] + " of cluster " + other[0] + ". Set data to this node's own folder");
         }
         assertThat(new MetadataFile(folder).read())
@@ -334,12 +345,14 @@ final class RaftLogTest {
                 FeatureLevel.NEWEST,
                 false,
                 false,
-                0);
+                0,
+                null,
+                NodeTransport.PLAIN_TEXT);
 
         assertThatThrownBy(() -> new RaftLog(options, why -> {}))
                 .isInstanceOf(IOException.class)
-                .hasMessageStartingWith("the data folder " + below + " can't be made: ")
-                .hasMessageEndingWith("Set data to a folder this user may write");
+                .hasMessageStartingWith("the data folder " + below + " can't be created: ")
+                .hasMessageEndingWith("Set data to a folder that this user may write to");
     }
 
     @Test

@@ -9,6 +9,21 @@ import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
 import io.whatnot.core.wire.StreamFailure;
+import io.whatnot.node.net.NodeTransport;
+import io.whatnot.node.raft.log.LostState;
+import io.whatnot.node.raft.log.MetadataFile;
+import io.whatnot.node.raft.log.MetadataStorage;
+import io.whatnot.node.raft.log.RaftMetadata;
+import io.whatnot.node.raft.membership.Members;
+import io.whatnot.node.raft.membership.RaftMembership;
+import io.whatnot.node.raft.recovery.Bootstrap;
+import io.whatnot.node.raft.recovery.Elections;
+import io.whatnot.node.raft.recovery.Founders;
+import io.whatnot.node.raft.recovery.Rejoin;
+import io.whatnot.node.raft.transport.PeerIds;
+import io.whatnot.node.raft.transport.RaftMessageCodec;
+import io.whatnot.node.raft.transport.RaftRpcClient;
+import io.whatnot.node.raft.transport.RaftRpcServer;
 import io.whatnot.node.raft.v1.RaftMessages;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -190,7 +205,9 @@ public final class RaftTargets {
                         FeatureLevel.NEWEST,
                         false,
                         false,
-                        0);
+                        0,
+                        null,
+                        NodeTransport.PLAIN_TEXT);
                 RaftLog log = new RaftLog(options, why -> {
                     throw new AssertionError(why);
                 });
@@ -200,21 +217,23 @@ public final class RaftTargets {
                 RaftMetadata blank = RaftMetadata.blank("c", "n1", 1);
                 MetadataStorage metadata = new MetadataStorage(new MetadataFile(folder), blank, fatal);
                 SystemScheduler scheduler = new SystemScheduler("fuzz");
-                Amnesia amnesia = new Amnesia(blank, 1, false, scheduler, 0);
+                LostState lostState = new LostState(blank, 1, false, scheduler, 0);
                 List<String> voters = List.of(endpoint);
                 RaftRpcClient client = new RaftRpcClient();
-                PeerId self = RaftLog.peer(endpoint);
+                PeerId self = PeerIds.of(endpoint);
                 RaftRpcServer server =
                         new RaftRpcServer("c", new InetSocketAddress(self.getIp(), self.getPort()), Runnable::run);
                 RaftProcessors.register(
                         server,
                         Runnable::run,
-                        amnesia,
-                        new Elections(endpoint, metadata, amnesia),
+                        lostState,
+                        new Elections(endpoint, metadata, lostState),
                         () -> true,
                         List.of(
-                                new Founding(endpoint, voters, metadata, client, scheduler, fatal),
-                                new Rejoin(log, amnesia, endpoint, () -> true, () -> voters, client, scheduler, fatal),
+                                new Bootstrap(
+                                        endpoint, Founders.fixed(endpoint, voters), metadata, client, scheduler, fatal),
+                                new Rejoin(
+                                        log, lostState, endpoint, () -> true, () -> voters, client, scheduler, fatal),
                                 new ReplicaDigests(endpoint, () -> voters, 1_000, Runnable::run, notice -> {}, fatal),
                                 new NodeLevels("n1", FeatureLevel.NEWEST, new HeapGauge(0), List::of, client),
                                 new Members(
@@ -224,7 +243,7 @@ public final class RaftTargets {
                                         client,
                                         scheduler,
                                         fatal,
-                                        new RaftMembership(endpoint, metadata, amnesia, new NoLog()))));
+                                        new RaftMembership(endpoint, metadata, lostState, new NoLog()))));
                 return new Server(server);
             } catch (IOException e) {
                 throw new AssertionError(e);

@@ -97,7 +97,7 @@ final class ReplicaDigestsTest {
                 .isNotEmpty()
                 .first()
                 .asString()
-                .contains("after entry 10 the state of this node differs from that of 2 others");
+                .contains("after entry 10, the state of this node differs from the equal states of 2 other nodes");
         assertThat(stopped.get("a")).isEmpty();
         assertThat(stopped.get("c")).isEmpty();
     }

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ConnectivityState;
 import io.grpc.Context;
+import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -27,6 +28,8 @@ import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
 import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.core.wire.StreamFailure;
+import io.whatnot.node.access.Gatekeeper;
+import io.whatnot.node.access.NodeHosts;
 import io.whatnot.node.net.PeerChannels;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -77,14 +80,16 @@ final class ClientServerTest {
                 new DirectLog(),
                 scheduler,
                 threads,
-                threads,
                 watches,
-                new GrpcWire(PeerChannels::open));
+                new GrpcWire(PeerChannels::open, PeerChannels::callingLoop));
         server = new ClientServer(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                InsecureServerCredentials.create(),
                 new ClientServer.Limits(CONNECTIONS_MAX, IDLE_MILLIS),
                 engine,
+                "test",
                 new NodeHosts(List::of, threads),
+                new Gatekeeper(engine, false, null, null, threads),
                 () -> engine.status().build());
         engine.start();
     }
@@ -232,7 +237,7 @@ final class ClientServerTest {
         List<V1.ControlReply> replies = new CopyOnWriteArrayList<>();
         List<StreamFailure> ends = new CopyOnWriteArrayList<>();
         Context.CancellableContext served = Context.current().withCancellation();
-        try (GrpcWire wire = new GrpcWire(PeerChannels::open)) {
+        try (GrpcWire wire = new GrpcWire(PeerChannels::open, PeerChannels::callingLoop)) {
             List<FrameStream<V1.ControlFrame>> opened = new ArrayList<>();
             served.run(() -> opened.add(wire.control("127.0.0.1:" + server.port(), new FrameListener<>() {
                 @Override

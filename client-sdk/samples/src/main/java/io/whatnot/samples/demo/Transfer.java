@@ -1,4 +1,4 @@
-package io.whatnot.samples.deadlock;
+package io.whatnot.samples.demo;
 
 import io.whatnot.client.DeadlockException;
 import io.whatnot.client.LeaseContext;
@@ -12,8 +12,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process that moves money from one account to another: it locks the one, and, when it is told to go on, the other. If the
- * cluster says that this would be a deadlock it gives back what it has and begins again.
+ * A process that moves money from one account to another: it locks the first account, and after a signal the
+ * second one. In a deadlock it releases its lock and starts again.
  */
 final class Transfer {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -43,18 +43,19 @@ final class Transfer {
             if (orders != null) {
                 orders.readLine();
             }
-            System.out.println("wants " + to + " as well");
+            System.out.println("also wants to lock " + to);
             try (LeaseContext second = lock(accounts, to)) {
-                System.out.println("has locked " + to + " too, moves the money, and is done, token " + second.token());
+                System.out.println(
+                        "has also locked " + to + ", has moved the money, and is done, token " + second.token());
                 return held.isHeld();
             }
         } catch (DeadlockException deadlock) {
-            System.out.println("is told at once that this would never end:");
+            System.out.println("gets a deadlock error at once:");
             deadlock.cycle()
-                    .forEach(wait -> System.out.println("    " + wait.request().holder() + " wants "
+                    .forEach(wait -> System.out.println("    " + wait.request().holder() + " waits for "
                             + wait.request().target().path() + ", which "
-                            + wait.held().holder() + " holds to " + wait.held().label()));
-            System.out.println("gives back " + from + " and begins again");
+                            + wait.held().holder() + " holds (" + wait.held().label() + ")"));
+            System.out.println("releases " + from + " and starts again");
             return false;
         }
     }

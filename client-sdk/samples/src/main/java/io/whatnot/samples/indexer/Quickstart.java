@@ -3,6 +3,7 @@ package io.whatnot.samples.indexer;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.NodeStatus;
+import io.whatnot.client.Tls;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.Value;
@@ -48,9 +49,10 @@ public final class Quickstart {
                 Path.of(arguments[1]).toAbsolutePath().normalize(),
                 Path.of(arguments[2]).toAbsolutePath(),
                 arguments[3]);
+        NamespaceManager.Builder client = NamespaceManager.builder().name("quickstart");
+        Tls.fromEnvironment().ifPresent(client::tls);
         int violations;
-        try (NamespaceManager whatnot =
-                NamespaceManager.builder().name("quickstart").connect(arguments[0])) {
+        try (NamespaceManager whatnot = client.connect(arguments[0])) {
             violations = quickstart.run(whatnot);
         } finally {
             quickstart.workers.forEach(WorkerProcess::close);
@@ -62,7 +64,7 @@ public final class Quickstart {
         Namespace index = whatnot.namespace("index");
         int files = register(index);
         say(
-                "%d directories with %d files of %s, to be indexed by %d processes",
+                "%d directories with %d files in %s will be indexed by %d processes",
                 directories.size(), files, tree.root(), WORKERS);
         long pace = Math.max(2, Math.min(100, 40_000 / Math.max(1, files)));
         for (int i = 1; i <= WORKERS; i++) {
@@ -102,7 +104,7 @@ public final class Quickstart {
         }
         if (directories.size() < 3) {
             throw new IllegalArgumentException(tree.root() + " has " + directories.size()
-                    + " directories with files; choose a tree with a few more");
+                    + " directories with files; choose a folder with at least 3");
         }
         return files;
     }
@@ -112,7 +114,7 @@ public final class Quickstart {
         await(killed.name + " to be inside its critical section", () -> killed.hasSaid("inside"));
         killed.kill();
         say(
-                "%s was killed (kill -9) inside its critical section; its leases run out in %d s",
+                "%s was killed (kill -9) while it held a lock; its locks expire in %d s",
                 killed.name, Worker.TTL.toSeconds());
 
         NodeStatus leader = whatnot.nodes().stream()
@@ -120,19 +122,19 @@ public final class Quickstart {
                 .findFirst()
                 .orElseThrow();
         cluster("kill", leader.node());
-        say("%s, the leading node, was killed (kill -9)", leader.node());
+        say("%s, the leader of the cluster, was killed (kill -9)", leader.node());
 
         paused.order("stop inside");
         await(paused.name + " to be inside its critical section", () -> paused.hasSaid("inside"));
         paused.signal("STOP");
-        say("%s was paused inside its critical section", paused.name);
+        say("%s was paused while it held a lock", paused.name);
         TimeUnit.MILLISECONDS.sleep(Worker.TTL.plus(Duration.ofSeconds(2)).toMillis());
         paused.order("go on");
         paused.signal("CONT");
-        say("%s was resumed, past the end of its lease; it knows nothing of that and tries to write", paused.name);
+        say("%s continues after its lock has expired, and tries to write", paused.name);
 
         cluster("restart", leader.node());
-        say("%s was started again, without its memory", leader.node());
+        say("%s was started again, with an empty memory", leader.node());
     }
 
     private void cluster(String... command) throws IOException, InterruptedException {
@@ -162,11 +164,13 @@ public final class Quickstart {
         for (WorkerProcess worker : whole) {
             String[] words = worker.saidBeginning("finished ").get(0).split(" ", -1);
             say(
-                    "%s did %s directories and wrote %s files%s",
-                    worker.name, words[1], words[2], worker == paused ? ", in spite of its nap" : "");
+                    "%s indexed %s directories and wrote %s files%s",
+                    worker.name, words[1], words[2], worker == paused ? ", although it was paused" : "");
         }
-        say("%s did what it could", killed.name);
-        say(verification.violations() == 0 ? "nothing was violated" : "%d violations", verification.violations());
+        say("%s was killed", killed.name);
+        say(
+                verification.violations() == 0 ? "all guarantees were kept" : "%d guarantees were violated",
+                verification.violations());
         return verification.violations();
     }
 
@@ -207,8 +211,8 @@ public final class Quickstart {
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
                 workers.forEach(worker -> System.err.println(
-                        worker.name + (worker.isAlive() ? "" : " (gone)") + " said " + worker.saidBeginning("")));
-                throw new IllegalStateException("waited in vain for " + what + "; logs are in " + folder);
+                        worker.name + (worker.isAlive() ? "" : " (gone)") + " printed " + worker.saidBeginning("")));
+                throw new IllegalStateException("timed out while waiting for " + what + "; the logs are in " + folder);
             }
             TimeUnit.MILLISECONDS.sleep(50);
         }

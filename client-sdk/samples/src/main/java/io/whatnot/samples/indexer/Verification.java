@@ -56,11 +56,11 @@ final class Verification {
                 strange++;
             }
         }
-        check(done == directories.size(), done + " of " + directories.size() + " directories are done");
+        check(done == directories.size(), done + " of " + directories.size() + " directories are indexed");
         check(
                 right == expected.size() && strange == 0,
-                right + " of " + expected.size() + " files have their true SHA-256, and " + strange
-                        + " are in the index that are not in the tree");
+                right + " of " + expected.size() + " files have the correct SHA-256, and the index has " + strange
+                        + " other files");
         check(once == expected.size(), once + " of " + expected.size() + " files were written exactly once");
     }
 
@@ -77,8 +77,8 @@ final class Verification {
         TotalsFile.Totals totals = file.read();
         check(
                 totals.files() == files && totals.bytes() == bytes,
-                "the totals say " + totals.files() + " files, " + totals.bytes() + " bytes; the tree has " + files
-                        + ", " + bytes);
+                "the totals are " + totals.files() + " files and " + totals.bytes() + " bytes; the folder has " + files
+                        + " files and " + bytes + " bytes");
         List<Long> tokens = file.tokens();
         boolean growing = true;
         for (int i = 1; i < tokens.size(); i++) {
@@ -93,14 +93,15 @@ final class Verification {
     void stale(WorkerProcess paused) {
         check(
                 paused.hasSaid("stale client LEASE_LOST"),
-                paused.name + " tried to write when it was resumed: its own client said "
+                paused.name + " tried to write after its pause: its own client answered "
                         + paused.saidBeginning("stale client"));
         check(
                 paused.hasSaid("stale servers STALE_TOKEN"),
-                "  it insisted: the servers said " + paused.saidBeginning("stale servers"));
+                "  it tried again without this check: the servers answered " + paused.saidBeginning("stale servers"));
         check(
                 paused.hasSaid("stale token OLD"),
-                "  and the file it had read bears a higher token by now: " + paused.saidBeginning("stale token"));
+                "  another process has written the file with a higher token since: "
+                        + paused.saidBeginning("stale token"));
     }
 
     /** No worker's watch has a gap, or anything twice: what any has seen, all have that were watching then. */
@@ -145,7 +146,7 @@ final class Verification {
         int expected = all.subMap(start, false, end, true).size();
         check(
                 start >= 0 && repeats == 0 && resynced == 0 && count == expected,
-                name + "'s watch saw " + count + " of " + expected + " events in order, " + repeats + " twice"
+                name + "'s watch delivered " + count + " of " + expected + " events in order, and " + repeats + " twice"
                         + (toTheEnd ? "" : ", until it was killed"));
     }
 

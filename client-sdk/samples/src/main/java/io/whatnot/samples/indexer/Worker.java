@@ -5,6 +5,7 @@ import io.whatnot.client.LeaseLostException;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
+import io.whatnot.client.Tls;
 import io.whatnot.client.WatchSubscription;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.Change;
@@ -62,8 +63,9 @@ public final class Worker {
     /** Arguments: endpoints, name, tree, folder for totals and logs, milliseconds to spend on each file. */
     public static void main(String[] arguments) throws Exception {
         Path folder = Path.of(arguments[3]);
-        try (NamespaceManager whatnot =
-                        NamespaceManager.builder().name(arguments[1]).connect(arguments[0]);
+        NamespaceManager.Builder client = NamespaceManager.builder().name(arguments[1]);
+        Tls.fromEnvironment().ifPresent(client::tls);
+        try (NamespaceManager whatnot = client.connect(arguments[0]);
                 EventLog seen = new EventLog(folder.resolve(arguments[1] + ".events"))) {
             Worker worker = new Worker(
                     arguments[1],

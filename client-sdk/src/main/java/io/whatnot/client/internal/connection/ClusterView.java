@@ -1,4 +1,4 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.connection;
 
 import io.whatnot.core.wire.Endpoints;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * What the client knows of where nodes are, which of them leads, which did not answer lately, and which are behind the
  * leader by more than a second.
  */
-final class ClusterView {
+public final class ClusterView {
     /** For so long a node that failed is tried only when no other is left. */
     private static final long AVOIDED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -34,7 +34,7 @@ final class ClusterView {
     private int turn;
 
     /** A view of these endpoints; clients that begin at different ones spread over the nodes. */
-    ClusterView(List<String> endpoints, int begin) {
+    public ClusterView(List<String> endpoints, int begin) {
         this.endpoints.addAll(endpoints);
         this.turn = begin;
     }
@@ -48,7 +48,7 @@ final class ClusterView {
     }
 
     /** A node said who the members are; those that nobody named before are where to go as well. */
-    void membersAre(List<String> members) {
+    public void membersAre(List<String> members) {
         for (String member : members) {
             if (!endpoints.contains(member) && Endpoints.isOne(member) && endpoints.size() < ENDPOINTS_MAX) {
                 endpoints.add(member);
@@ -57,7 +57,7 @@ final class ClusterView {
     }
 
     /** The node did not answer. */
-    void failed(String endpoint, long nowNanos) {
+    public void failed(String endpoint, long nowNanos) {
         avoidedUntil.put(endpoint, nowNanos + AVOIDED_NANOS);
         if (endpoint.equals(leader)) {
             leader = null;
@@ -65,11 +65,11 @@ final class ClusterView {
         turn++;
     }
 
-    void answered(String endpoint) {
+    public void answered(String endpoint) {
         avoidedUntil.remove(endpoint);
     }
 
-    boolean isAvoided(String endpoint, long nowNanos) {
+    public boolean isAvoided(String endpoint, long nowNanos) {
         return avoidedForNanos(endpoint, nowNanos) > 0;
     }
 
@@ -92,7 +92,7 @@ final class ClusterView {
     }
 
     /** A node says that it is at that revision; tells whether it should be further. */
-    boolean lagsAt(String endpoint, long revision, long nowNanos) {
+    public boolean lagsAt(String endpoint, long revision, long nowNanos) {
         if (!known.isLate(revision, nowNanos)) {
             return false;
         }
@@ -107,13 +107,13 @@ final class ClusterView {
     }
 
     /** Whether the node was found to lag lately. */
-    boolean isLagging(String endpoint, long nowNanos) {
+    public boolean isLagging(String endpoint, long nowNanos) {
         Lag lag = lagging.get(endpoint);
         return lag != null && lag.untilNanos - nowNanos > 0;
     }
 
     /** Nodes that neither failed nor lagged lately, so far as is known. */
-    List<String> good(long nowNanos) {
+    public List<String> good(long nowNanos) {
         return endpoints.stream()
                 .filter(endpoint -> !isAvoided(endpoint, nowNanos) && !isLagging(endpoint, nowNanos))
                 .toList();
@@ -130,7 +130,7 @@ final class ClusterView {
     }
 
     /** Where to watch: at the nodes in turn. */
-    String forWatches(long nowNanos) {
+    public String forWatches(long nowNanos) {
         return inTurn(nowNanos);
     }
 
@@ -154,7 +154,7 @@ final class ClusterView {
                 .orElseThrow();
     }
 
-    List<String> endpoints() {
+    public List<String> endpoints() {
         return List.copyOf(endpoints);
     }
 }

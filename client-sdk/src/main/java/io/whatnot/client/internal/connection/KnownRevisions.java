@@ -1,4 +1,4 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.connection;
 
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,10 +1,17 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.connection;
 
 import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
-import io.whatnot.client.internal.ControlLine.Attaching;
-import io.whatnot.client.internal.Guard.Afterwards;
-import io.whatnot.client.internal.PendingCall.Answered;
+import io.whatnot.client.internal.ClientLock;
+import io.whatnot.client.internal.ClientLock.DeferredActions;
+import io.whatnot.client.internal.ClientManager;
+import io.whatnot.client.internal.ClientOptions;
+import io.whatnot.client.internal.Errors;
+import io.whatnot.client.internal.connection.ControlConnection.Attaching;
+import io.whatnot.client.internal.connection.PendingCall.Answered;
+import io.whatnot.client.internal.session.ClientSession;
+import io.whatnot.client.internal.session.Reclaiming;
+import io.whatnot.client.internal.session.SessionKeeper;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Request;
@@ -12,6 +19,7 @@ import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Detail;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.Tracing;
 import io.whatnot.core.protocol.CommonCodec;
 import io.whatnot.core.protocol.RequestCodec;
 import io.whatnot.core.protocol.ResultCodec;
@@ -25,21 +33,19 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Gets calls to some node and their answers back, until each has one or its time is up.
  *
- * <p>There is one line at a time ({@link Lines}). When there is another, every call without an answer is sent there again,
+ * <p>There is one connection at a time ({@link Connections}). When there is another, every call without an answer is sent there again,
  * with the same sequence: the session makes sure that it takes effect once. A refusal that says to try later is tried
  * again later. When a call's time is up its handler is told what is known: that nothing was done, or that it is unknown;
  * in the latter case the call goes on, until the cluster says what became of it.
  */
-final class RequestSender {
-    private static final Logger LOG = LoggerFactory.getLogger(RequestSender.class);
-
+public final class RequestSender {
     private static final long SWEEP_MILLIS = 100;
     private static final long RETRY_MILLIS_MIN = 10;
     private static final long RETRY_MILLIS_MAX = 320;
@@ -47,56 +53,75 @@ final class RequestSender {
     private static final long RETRY_AFTER_MILLIS_MAX = 60_000;
     /** The most calls under way: enough to keep a node busy. The others wait here, where heartbeats pass them. */
     private static final int UNDER_WAY_MAX = 200;
+    /**
+     * How many answers of a session the cluster may have to keep because an earlier request has none yet. It keeps 10,000 at most,
+     * and then refuses requests.
+     */
+    private static final int ANSWERS_KEPT_MAX = 4_000;
 
-    private final Guard guard;
-    private final Lines lines;
+    private final Logger log;
+    private final ClientLock lock;
+    private final Connections connections;
     private final Scheduler scheduler;
     private final SessionKeeper keeper;
     private final RandomGenerator random;
+    private final Tracing tracing;
 
     private final Set<PendingCall> calls = new LinkedHashSet<>();
-    /** To be sent as soon as they can be; not those that were told to come back later, until they do. */
-    private final Set<PendingCall> waiting = new LinkedHashSet<>();
+    /**
+     * To be sent as soon as they can be; not those that were told to come back later, until they do. In the order in which they were
+     * made: a call that has to be sent again goes before all newer ones, or the cluster would have to keep their answers.
+     */
+    private final Set<PendingCall> waiting = new TreeSet<>();
     /** Of those that wait the urgent ones, which are not counted. */
     private final Set<PendingCall> urgent = new LinkedHashSet<>();
     /** To be sent again after a while, or as soon as there is news of a leader: the node they were sent to knew none. */
     private final Set<PendingCall> leaderless = new LinkedHashSet<>();
 
     private long lastCallId;
+    private long lastOrder;
     private boolean sweeping;
     private boolean closed;
 
-    RequestSender(
-            Guard guard,
+    public RequestSender(
+            ClientLock lock,
             Wire wire,
             ClusterView view,
             Scheduler scheduler,
             ClientOptions options,
             SessionKeeper keeper,
             RandomGenerator random) {
-        this.guard = guard;
-        this.lines = new Lines(this, guard, wire, view, scheduler, options);
+        this.log = options.logger(RequestSender.class);
+        this.lock = lock;
+        this.connections = new Connections(this, lock, wire, view, scheduler, options);
         this.scheduler = scheduler;
         this.keeper = keeper;
         this.random = random;
+        this.tracing = options.tracing();
     }
 
     // ---- calls
 
     /** Takes a call on. */
-    void submit(PendingCall call, Afterwards after) {
+    public void submit(PendingCall call, DeferredActions deferred) {
         if (closed) {
-            call.handler.failed(
-                    new WhatnotException(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, ClientManager.CLOSED), after);
+            fail(
+                    call,
+                    new WhatnotException(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, ClientManager.CLOSED),
+                    deferred);
             return;
+        }
+        call.order = ++lastOrder;
+        if (tracing != Tracing.NONE) {
+            call.span = tracing.send(call.kind());
         }
         calls.add(call);
         await(call);
         sweepLater();
-        if (lines.current() == null) {
-            lines.want(after);
+        if (connections.current() == null) {
+            connections.want(deferred);
         } else {
-            sendIfPossible(call, after);
+            sendIfPossible(call, deferred);
         }
     }
 
@@ -105,13 +130,13 @@ final class RequestSender {
     }
 
     /** Lets go of a call without telling anybody. */
-    void drop(PendingCall call) {
+    public void drop(PendingCall call) {
         calls.remove(call);
         waiting.remove(call);
         urgent.remove(call);
         leaderless.remove(call);
-        if (call.line != null) {
-            call.line.calls.remove(call.callId);
+        if (call.connection != null) {
+            call.connection.calls.remove(call.callId);
         }
         if (call.retry != null) {
             call.retry.cancel();
@@ -120,62 +145,74 @@ final class RequestSender {
     }
 
     /** All calls that are of a session. */
-    List<PendingCall> callsOf(ClientSession session) {
+    public List<PendingCall> callsOf(ClientSession session) {
         return calls.stream().filter(call -> call.session == session).toList();
     }
 
     /** Sends whatever can be sent now: a session was opened or attached, or there is room again. */
-    void sendWaiting(Afterwards after) {
-        ControlLine to = lines.current();
+    public void sendWaiting(DeferredActions deferred) {
+        ControlConnection to = connections.current();
         if (to == null || !to.open) {
             return;
         }
-        List.copyOf(urgent).forEach(call -> sendIfPossible(call, after));
+        List.copyOf(urgent).forEach(call -> sendIfPossible(call, deferred));
         List<V1.Call> messages = new ArrayList<>();
         // Those that can't be sent yet keep none from it that come behind them.
         for (Iterator<PendingCall> each = waiting.iterator(); each.hasNext() && to.calls.size() < UNDER_WAY_MAX; ) {
             PendingCall call = each.next();
-            if (canBeSent(call, to, after)) {
+            if (hasToWaitForEarlier(call)) {
+                break; // so have all behind it, which are newer
+            }
+            if (canBeSent(call, to, deferred)) {
                 each.remove();
                 messages.add(toSend(call, to));
             }
         }
         if (!messages.isEmpty()) {
-            after.then(() -> to.send(messages));
+            deferred.add(() -> to.send(messages));
         }
     }
 
-    private void sendIfPossible(PendingCall call, Afterwards after) {
-        ControlLine to = lines.current();
+    private void sendIfPossible(PendingCall call, DeferredActions deferred) {
+        ControlConnection to = connections.current();
         if (to != null
                 && to.open
                 && (to.calls.size() < UNDER_WAY_MAX || call.isUrgent())
-                && canBeSent(call, to, after)) {
+                && !hasToWaitForEarlier(call)
+                && canBeSent(call, to, deferred)) {
             waiting.remove(call);
             urgent.remove(call);
             V1.Call message = toSend(call, to);
-            after.then(() -> to.send(List.of(message)));
+            deferred.add(() -> to.send(List.of(message)));
         }
     }
 
+    private static boolean hasToWaitForEarlier(PendingCall call) {
+        ClientSession session = call.session;
+        return session != null
+                && session.answersKept() >= ANSWERS_KEPT_MAX
+                && call.sequence != session.mark()
+                && !call.isUrgent();
+    }
+
     /** Not if its session is not known at the other end yet; then that is seen to. */
-    private boolean canBeSent(PendingCall call, ControlLine to, Afterwards after) {
+    private boolean canBeSent(PendingCall call, ControlConnection to, DeferredActions deferred) {
         if (call.session == null) {
             return true;
         }
-        if (call.session.reclaiming != null) {
+        if (call.session.reclaiming != null || call.session.mustFollowWithdrawal(call)) {
             return false;
         }
         if (!to.attached.contains(call.session)) {
-            attach(to, call.session, after);
+            attach(to, call.session, deferred);
             return false;
         }
         return true;
     }
 
-    /** Puts a call under way on a line: what is to be sent there. */
-    private V1.Call toSend(PendingCall call, ControlLine to) {
-        call.line = to;
+    /** Assigns a call to a connection, and returns the message to send. */
+    private V1.Call toSend(PendingCall call, ControlConnection to) {
+        call.connection = to;
         call.callId = ++lastCallId;
         call.attempts++;
         call.sentNanos = scheduler.nanoTime();
@@ -185,7 +222,7 @@ final class RequestSender {
     }
 
     private static V1.Call encode(PendingCall call) {
-        V1.Call.Builder message = V1.Call.newBuilder().setId(call.callId);
+        V1.Call.Builder message = V1.Call.newBuilder().setId(call.callId).setTrace(call.span.context());
         if (call.read != null) {
             return message.setRead(call.read).build();
         }
@@ -197,14 +234,14 @@ final class RequestSender {
         return message.setRequest(RequestCodec.encode(request)).build();
     }
 
-    private void attach(ControlLine to, ClientSession session, Afterwards after) {
+    private void attach(ControlConnection to, ClientSession session, DeferredActions deferred) {
         if (session.id != 0 && to.attaching.values().stream().noneMatch(each -> each.session() == session)) {
             V1.Call call = attachCall(to, session);
-            after.then(() -> to.send(List.of(call)));
+            deferred.add(() -> to.send(List.of(call)));
         }
     }
 
-    private V1.Call attachCall(ControlLine to, ClientSession session) {
+    private V1.Call attachCall(ControlConnection to, ClientSession session) {
         long id = ++lastCallId;
         to.attaching.put(id, new Attaching(session, scheduler.nanoTime()));
         return V1.Call.newBuilder()
@@ -214,19 +251,19 @@ final class RequestSender {
     }
 
     private void retryLater(PendingCall call, long millis) {
-        call.line = null;
+        call.connection = null;
         if (call.retry != null) {
             call.retry.cancel();
         }
-        call.retry = scheduler.schedule(millis, () -> guard.run(then -> retry(call, then)));
+        call.retry = scheduler.schedule(millis, () -> lock.run(then -> retry(call, then)));
     }
 
-    private void retry(PendingCall call, Afterwards after) {
+    private void retry(PendingCall call, DeferredActions deferred) {
         call.retry = null;
         leaderless.remove(call);
-        if (calls.contains(call) && call.line == null) {
+        if (calls.contains(call) && call.connection == null) {
             await(call);
-            sendIfPossible(call, after);
+            sendIfPossible(call, deferred);
         }
     }
 
@@ -238,63 +275,63 @@ final class RequestSender {
 
     // ---- what comes back
 
-    void received(ControlLine from, V1.ControlReply frame) {
-        guard.run(after -> {
+    void received(ControlConnection from, V1.ControlReply frame) {
+        lock.run(deferred -> {
             if (from.over) {
                 return;
             }
             from.heardNanos = scheduler.nanoTime();
             from.revision = Math.max(from.revision, frame.getRevision());
             if (!from.open) {
-                lines.opened(from, after);
+                connections.opened(from, deferred);
                 if (from.over) { // it is not needed
                     return;
                 }
             }
             if (frame.hasLeader()) {
-                lines.leaderIs(from, frame.getLeader(), after);
+                connections.leaderIs(from, frame.getLeader(), deferred);
             }
             long epoch = Revision.epochOf(frame.getRevision());
-            keeper.epochSeen(epoch, after);
-            frame.getAnswersList().forEach(answer -> answered(from, answer, frame.getRevision(), after));
-            frame.getPushesList().forEach(push -> keeper.pushed(push, epoch, after));
-            if (from == lines.current() && !(waiting.isEmpty() && urgent.isEmpty())) {
-                sendWaiting(after);
+            keeper.epochSeen(epoch, deferred);
+            frame.getAnswersList().forEach(answer -> answered(from, answer, frame.getRevision(), deferred));
+            frame.getPushesList().forEach(push -> keeper.pushed(push, epoch, deferred));
+            if (from == connections.current() && !(waiting.isEmpty() && urgent.isEmpty())) {
+                sendWaiting(deferred);
             }
-            lines.leaveIfItLags(from, after);
+            connections.leaveIfItLags(from, deferred);
         });
     }
 
-    private void answered(ControlLine from, V1.Answer answer, long revision, Afterwards after) {
+    private void answered(ControlConnection from, V1.Answer answer, long revision, DeferredActions deferred) {
         Attaching attaching = from.attaching.remove(answer.getId());
         if (attaching != null) {
-            attachAnswered(from, attaching.session(), answer, after);
+            attachAnswered(from, attaching.session(), answer, deferred);
             return;
         }
         PendingCall call = from.calls.remove(answer.getId());
         if (call == null) {
             return;
         }
-        call.line = null;
+        call.connection = null;
         Result result;
         try {
             result = ResultCodec.decode(answer.getResult());
         } catch (IllegalArgumentException e) {
-            unreadable(call, from, e, after);
+            unreadable(call, from, e, deferred);
             return;
         }
         keeper.bound().note(call.sentLeaseNanos, answer.getTime(), revision);
         if (!(result instanceof Refused refused)) {
             if (call.read == null || call.read.getConsistency() == V1.Consistency.CONSISTENCY_LINEARIZABLE) {
-                lines.answered(); // other reads are answered without a leader, too
+                connections.answered(); // other reads are answered without a leader, too
             }
-            finish(call, result, revision, from, after);
+            finish(call, result, revision, from, deferred);
         } else if (refused.code().isRetryable()) {
             call.recovering = refused.code() == ErrorCode.RECOVERING;
             call.limited = refused.code() == ErrorCode.RATE_LIMITED ? refused : null;
             // Whoever answers that has done nothing, whether it came by the log or not.
             call.maybeProposed |= !answer.getNotProposed() && !call.recovering;
-            lines.refused(from, refused, after);
+            connections.refused(from, refused, deferred);
             if (refused.code() == ErrorCode.UNAVAILABLE) {
                 leaderless.add(call);
             }
@@ -303,67 +340,72 @@ final class RequestSender {
             from.attached.remove(call.session);
             retryLater(call, RETRY_MILLIS_MIN);
         } else if (refused.code() == ErrorCode.SESSION_EXPIRED && call.session != null) {
-            keeper.sessionGone(call.session, refused, after);
+            keeper.sessionGone(call.session, refused, deferred);
         } else {
-            finish(call, result, revision, from, after);
+            finish(call, result, revision, from, deferred);
         }
     }
 
     /** There is an answer, so asking again would bring the same; but what it says only others know. */
-    private void unreadable(PendingCall call, ControlLine from, IllegalArgumentException why, Afterwards after) {
-        LOG.error("could not {}: this version of the client can't read the answer of {}", call, from.endpoint, why);
+    private void unreadable(
+            PendingCall call, ControlConnection from, IllegalArgumentException why, DeferredActions deferred) {
+        log.error("could not {}: this version of the client can't read the answer of {}", call, from.endpoint, why);
         drop(call);
         if (call.session != null) {
             call.session.answered(call);
         }
         call.maybeProposed = true;
-        call.handler.failed(
+        fail(
+                call,
                 new WhatnotException(
                         ErrorCode.INTERNAL,
                         outcome(call),
-                        "the answer of " + from.endpoint + " can't be read by this version of the client: "
+                        "this version of the client can't read the answer of " + from.endpoint + ": "
                                 + why.getMessage()),
-                after);
+                deferred);
     }
 
-    private void finish(PendingCall call, Result result, long revision, ControlLine from, Afterwards after) {
+    private void finish(
+            PendingCall call, Result result, long revision, ControlConnection from, DeferredActions deferred) {
         drop(call);
+        call.span.end(result instanceof Refused refused ? refused.code().name() : "");
         if (call.session != null) {
             call.session.answered(call);
         }
         if (result instanceof Result.Opened opened) {
-            keeper.opened(opened, Revision.epochOf(revision), call, from, after);
+            keeper.opened(opened, Revision.epochOf(revision), call, from, deferred);
         }
         if (result instanceof Result.Reclaimed && call.handler instanceof Reclaiming reclaiming) {
             from.attached.add(reclaiming.session());
         }
-        call.handler.answered(new Answered(result, Revision.epochOf(revision)), after);
+        call.handler.answered(new Answered(result, Revision.epochOf(revision)), deferred);
     }
 
-    private void attachAnswered(ControlLine from, ClientSession session, V1.Answer answer, Afterwards after) {
+    private void attachAnswered(
+            ControlConnection from, ClientSession session, V1.Answer answer, DeferredActions deferred) {
         if (answer.getResult().hasAttached()) {
             from.attached.add(session);
-            keeper.attached(session, after);
+            keeper.attached(session, deferred);
             return;
         }
         Result result;
         try {
             result = ResultCodec.decode(answer.getResult());
         } catch (IllegalArgumentException e) {
-            lines.lose(from, "this version of the client can't read its answer: " + e.getMessage(), after);
+            connections.lose(from, "this version of the client can't read its answer: " + e.getMessage(), deferred);
             return;
         }
         if (!(result instanceof Refused refused)) {
-            lines.lose(from, "it gave an unexpected answer to a request to attach", after);
+            connections.lose(from, "it gave an unexpected answer to a request to attach", deferred);
         } else if (refused.code() == ErrorCode.RECOVERING && (session.over || session.reclaiming != null)) {
             // Being reclaimed it is attached to by that; nobody reclaims one that is to be closed.
             if (session.over) {
-                keeper.sessionGone(session, refused, after);
+                keeper.sessionGone(session, refused, deferred);
             }
         } else if (refused.code().isRetryable()) {
-            lines.lose(from, refused.message(), after);
+            connections.lose(from, refused.message(), deferred);
         } else {
-            keeper.sessionGone(session, refused, after);
+            keeper.sessionGone(session, refused, deferred);
         }
     }
 
@@ -377,54 +419,59 @@ final class RequestSender {
         return millis / 2 + random.nextLong(Math.min(millis, RETRY_MILLIS_MAX));
     }
 
-    /** What is to be sent first on a new line: that this client's sessions are attached to. */
-    List<V1.Call> attachments(ControlLine to) {
+    /** The first calls on a new connection: they attach this client's sessions. */
+    List<V1.Call> attachments(ControlConnection to) {
         return keeper.sessions().stream()
                 .filter(session -> session.reclaiming == null)
                 .map(session -> attachCall(to, session))
                 .toList();
     }
 
-    /** What is under way on a line that is over is to be sent again elsewhere. */
-    void takeBack(ControlLine from, Afterwards after) {
+    /** The calls under way on a connection that has ended will be sent again on another. */
+    void takeBack(ControlConnection from, DeferredActions deferred) {
         for (PendingCall call : List.copyOf(from.calls.values())) {
             call.maybeProposed = true;
-            call.line = null;
+            call.connection = null;
             await(call);
         }
         from.calls.clear();
-        after.then(() -> guard.run(this::sendWaiting));
+        deferred.add(() -> lock.run(this::sendWaiting));
     }
 
     /** The leader has got to that revision. */
-    void leaderIsAt(Revision revision, Afterwards after) {
-        lines.leaderIsAt(revision, after);
+    public void leaderIsAt(Revision revision, DeferredActions deferred) {
+        connections.leaderIsAt(revision, deferred);
     }
 
-    /** See {@link Lines#isServed}. */
-    boolean isServed() {
-        return lines.isServed();
+    /** See {@link Connections#lastHeard}. */
+    public String lastHeard() {
+        return connections.lastHeard();
     }
 
-    /** Whether a line is of no use to anybody. */
+    /** See {@link Connections#isServed}. */
+    public boolean isServed() {
+        return connections.isServed();
+    }
+
+    /** Whether no call needs a connection. */
     boolean isIdle() {
         return calls.isEmpty() && keeper.sessions().isEmpty();
     }
 
-    void closed(ControlLine gone, StreamFailure why) {
-        guard.run(after -> {
+    void closed(ControlConnection gone, StreamFailure why) {
+        lock.run(deferred -> {
             if (gone.over) {
                 return;
             }
-            if (why.kind() == StreamFailure.Kind.REFUSED) {
-                refused(gone, why, after);
+            if (Errors.ofEnd(gone.endpoint, why, Outcome.NOT_APPLIED) != null) {
+                refused(gone, why, deferred);
             }
-            lines.lose(gone, why.message(), after);
+            connections.lose(gone, why.message(), deferred);
         });
     }
 
     /** The node will not talk to us, and none of its cluster will: nobody need wait for that to change. */
-    private void refused(ControlLine gone, StreamFailure why, Afterwards after) {
+    private void refused(ControlConnection gone, StreamFailure why, DeferredActions deferred) {
         gone.open = false;
         for (PendingCall call : List.copyOf(calls)) {
             Outcome outcome = outcome(call);
@@ -432,10 +479,7 @@ final class RequestSender {
             if (call.session != null) {
                 call.session.answered(call);
             }
-            call.handler.failed(
-                    new WhatnotException(
-                            ErrorCode.UNAVAILABLE, outcome, gone.endpoint + " refuses this client: " + why.message()),
-                    after);
+            fail(call, Objects.requireNonNull(Errors.ofEnd(gone.endpoint, why, outcome)), deferred);
         }
     }
 
@@ -445,34 +489,40 @@ final class RequestSender {
     void sweepLater() {
         if (!sweeping && !closed) {
             sweeping = true;
-            scheduler.schedule(SWEEP_MILLIS, () -> guard.run(this::sweep));
+            scheduler.schedule(SWEEP_MILLIS, () -> lock.run(this::sweep));
         }
     }
 
-    private void sweep(Afterwards after) {
+    private void sweep(DeferredActions deferred) {
         sweeping = false;
         long now = scheduler.nanoTime();
         for (PendingCall call : List.copyOf(calls)) {
             if (!call.givenUp
                     && (isOver(call.deadlineNanos, now)
-                            || (isOver(call.unreachedDeadlineNanos, now) && !lines.isServed()))) {
-                giveUp(call, after);
+                            || (isOver(call.unreachedDeadlineNanos, now) && !connections.isServed())
+                            || (isOver(call.limitedDeadlineNanos, now) && call.limited != null))) {
+                giveUp(call, deferred);
             }
         }
-        lines.look(after);
-        if (!calls.isEmpty() || lines.isUnderWay()) {
+        connections.look(deferred);
+        if (!calls.isEmpty() || connections.isUnderWay()) {
             sweepLater();
         }
+    }
+
+    private static void fail(PendingCall call, WhatnotException why, DeferredActions deferred) {
+        call.span.end(why.code().name());
+        call.handler.failed(why, deferred);
     }
 
     private static boolean isOver(long deadlineNanos, long now) {
         return deadlineNanos != PendingCall.NO_DEADLINE && deadlineNanos - now <= 0;
     }
 
-    private void giveUp(PendingCall call, Afterwards after) {
+    private void giveUp(PendingCall call, DeferredActions deferred) {
         call.givenUp = true;
         Outcome outcome = outcome(call);
-        boolean reached = lines.isReached();
+        boolean reached = connections.isReached();
         if (outcome == Outcome.NOT_APPLIED) {
             drop(call);
             if (call.session != null) {
@@ -481,41 +531,42 @@ final class RequestSender {
         }
         Refused limited = outcome == Outcome.NOT_APPLIED ? call.limited : null;
         if (limited != null) {
-            call.handler.failed(
+            fail(
+                    call,
                     new WhatnotException(
                             ErrorCode.RATE_LIMITED,
                             outcome,
                             "could not " + call + " in " + call.attempts + " attempts: " + limited.message(),
                             limited.detail()),
-                    after);
+                    deferred);
             return;
         }
-        call.handler.failed(
+        fail(
+                call,
                 new WhatnotException(
                         call.recovering
                                 ? ErrorCode.RECOVERING
                                 : reached && outcome == Outcome.UNKNOWN ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE,
                         outcome,
-                        "could not " + call + " in time: " + lines.lastHeard()),
-                after);
+                        "could not " + call + " in time: " + connections.lastHeard()),
+                deferred);
     }
 
     /** What is known about a call that has no answer. */
-    static Outcome outcome(PendingCall call) {
-        boolean mayHaveBeenProposed = call.command != null && (call.maybeProposed || call.line != null);
+    public static Outcome outcome(PendingCall call) {
+        boolean mayHaveBeenProposed = call.command != null && (call.maybeProposed || call.connection != null);
         return mayHaveBeenProposed ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
     }
 
     /** Lets go of everything. */
-    void close(Afterwards after) {
+    public void close(DeferredActions deferred) {
         closed = true;
         for (PendingCall call : List.copyOf(calls)) {
             drop(call);
             if (!call.givenUp) {
-                call.handler.failed(
-                        new WhatnotException(ErrorCode.UNAVAILABLE, outcome(call), ClientManager.CLOSED), after);
+                fail(call, new WhatnotException(ErrorCode.UNAVAILABLE, outcome(call), ClientManager.CLOSED), deferred);
             }
         }
-        lines.close(after);
+        connections.close(deferred);
     }
 }

@@ -1,6 +1,7 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.connection;
 
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.AccessCommand;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
@@ -15,10 +16,10 @@ import io.whatnot.core.model.Transaction;
 import java.util.stream.Collectors;
 
 /** What a request asks for, as its user would say it: "put /orders/42 in shop". For messages that begin with "could not". */
-final class RequestText {
+public final class RequestText {
     private RequestText() {}
 
-    static String of(Command command) {
+    public static String of(Command command) {
         if (command instanceof ElementCommand change) {
             return of(change);
         } else if (command instanceof LeaseCommand lease) {
@@ -43,6 +44,8 @@ final class RequestText {
         } else if (command instanceof SessionCommand session) {
             return of(session);
         } else if (command instanceof AdminCommand change) {
+            return of(change);
+        } else if (command instanceof AccessCommand change) {
             return of(change);
         }
         throw new AssertionError("clients don't send " + command);
@@ -70,7 +73,7 @@ final class RequestText {
         } else if (command instanceof LeaseCommand.Release release) {
             return "release lease " + release.lease();
         }
-        return "withdraw a request for a lease";
+        return "cancel a request for a lease";
     }
 
     private static String of(SessionCommand command) {
@@ -94,12 +97,29 @@ final class RequestText {
         } else if (command instanceof AdminCommand.ChangeMembers) {
             return "change the members of the cluster";
         } else if (command instanceof AdminCommand.SwitchDeadlockBreak change) {
-            return "change the treatment of deadlocks in " + change.namespace();
+            return "change the deadlock detection of " + change.namespace();
         }
         return "change the settings of the cluster";
     }
 
-    static String of(Query query) {
+    private static String of(AccessCommand command) {
+        if (command instanceof AccessCommand.AddPermission add) {
+            return "add a permission to role " + add.role();
+        } else if (command instanceof AccessCommand.RemovePermission remove) {
+            return "remove a permission from role " + remove.role();
+        } else if (command instanceof AccessCommand.RemoveRole remove) {
+            return "remove role " + remove.role();
+        } else if (command instanceof AccessCommand.GrantRole grant) {
+            return "give user " + grant.user() + " role " + grant.role();
+        } else if (command instanceof AccessCommand.RevokeRole revoke) {
+            return "revoke role " + revoke.role() + " from user " + revoke.user();
+        } else if (command instanceof AccessCommand.SetPassword set) {
+            return "change the password of user " + set.user();
+        }
+        return "remove a user";
+    }
+
+    public static String of(Query query) {
         if (query instanceof Query.Get get) {
             return "get " + at(get.path(), get.namespace());
         } else if (query instanceof Query.Closest closest) {
@@ -110,10 +130,23 @@ final class RequestText {
             return "list the locks at " + at(locks.path(), locks.namespace());
         } else if (query instanceof Query.Pool pool) {
             return "describe the pool for " + at(pool.path(), pool.namespace());
+        } else if (query instanceof Query.Pools pools) {
+            return "list the pools in " + pools.namespace();
         } else if (query instanceof Query.PrunePolicies policies) {
             return "list the prune policies in " + policies.namespace();
+        } else if (query instanceof Query.Sessions) {
+            return "list the sessions";
         } else if (query instanceof Query.SessionTrace trace) {
             return "describe session " + trace.session();
+        }
+        if (query instanceof Query.WhoAmI) {
+            return "find out this client's user";
+        } else if (query instanceof Query.Explain explain) {
+            return "check the permissions at " + at(explain.path(), explain.namespace());
+        } else if (query instanceof Query.Users) {
+            return "list the users";
+        } else if (query instanceof Query.Roles) {
+            return "list the roles";
         }
         return query instanceof Query.Settings ? "list the settings of the cluster" : "list the namespaces";
     }

@@ -1,14 +1,17 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.connection;
 
 import io.whatnot.client.Admin;
 import io.whatnot.client.NodeStatus;
 import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.Durations;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.Wire;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -22,26 +25,41 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Asks nodes for their status, all at once. */
-final class StatusReader {
-    private static final long WAIT_MILLIS = 3_000;
+public final class StatusReader {
+    private static final String NO_MEMBER = "not a member now";
 
     private static final Comparator<V1.StatusReply> FURTHER = Comparator.comparing(
                     (V1.StatusReply status) -> status.getRole().equals("leader"))
             .thenComparing(V1.StatusReply::getTerm)
             .thenComparing(V1.StatusReply::getAppliedIndex);
 
-    private StatusReader() {}
+    /** Nobody waits for a status longer than a day. */
+    private static final long WAIT_MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
 
-    /** What the nodes at these endpoints say, and those that they know besides. */
-    static List<NodeStatus> read(Wire wire, List<String> endpoints) throws InterruptedException {
+    private final Wire wire;
+    private final Scheduler scheduler;
+    private final Duration wait;
+    private final long untilNanos;
+
+    /** A reader that waits for all nodes together for so long from now on. */
+    public StatusReader(Wire wire, Scheduler scheduler, Duration wait) {
+        this.wire = wire;
+        this.scheduler = scheduler;
+        this.wait = wait;
+        this.untilNanos =
+                scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(Durations.millis(wait), WAIT_MILLIS_MAX));
+    }
+
+    /** What the nodes at these endpoints say, and the members that they know besides. */
+    public List<NodeStatus> read(List<String> endpoints) throws InterruptedException {
         Map<String, CompletableFuture<V1.StatusReply>> asked = new LinkedHashMap<>();
-        endpoints.forEach(endpoint -> asked.put(endpoint, ask(wire, endpoint)));
+        endpoints.forEach(endpoint -> asked.put(endpoint, ask(endpoint)));
         for (CompletableFuture<V1.StatusReply> reply : List.copyOf(asked.values())) {
             reply(reply)
                     .ifPresent(status -> status.getMembersList().stream()
-                            .filter(member -> !member.getEndpoint().isEmpty())
-                            .forEach(member ->
-                                    asked.computeIfAbsent(member.getEndpoint(), endpoint -> ask(wire, endpoint))));
+                            .filter(member -> !member.getEndpoint().isEmpty()
+                                    && !member.getRole().equals(NO_MEMBER))
+                            .forEach(member -> asked.computeIfAbsent(member.getEndpoint(), this::ask)));
         }
         List<NodeStatus> all = new ArrayList<>();
         for (Map.Entry<String, CompletableFuture<V1.StatusReply>> entry : asked.entrySet()) {
@@ -53,9 +71,9 @@ final class StatusReader {
     }
 
     /** The members as the leader knows them or, if none of these nodes leads, the node that has got furthest. */
-    static List<Admin.Member> members(Wire wire, List<String> endpoints) throws InterruptedException {
+    public List<Admin.Member> members(List<String> endpoints) throws InterruptedException {
         List<CompletableFuture<V1.StatusReply>> asked =
-                endpoints.stream().map(endpoint -> ask(wire, endpoint)).toList();
+                endpoints.stream().map(this::ask).toList();
         V1.StatusReply best = null;
         for (CompletableFuture<V1.StatusReply> one : asked) {
             V1.StatusReply status = reply(one).orElse(null);
@@ -76,7 +94,7 @@ final class StatusReader {
                 .toList();
     }
 
-    private static CompletableFuture<V1.StatusReply> ask(Wire wire, String endpoint) {
+    private CompletableFuture<V1.StatusReply> ask(String endpoint) {
         try {
             return wire.status(endpoint);
         } catch (RuntimeException e) { // no endpoint at all, as far as the wire is concerned
@@ -84,17 +102,17 @@ final class StatusReader {
         }
     }
 
-    private static Optional<V1.StatusReply> reply(CompletableFuture<V1.StatusReply> asked) throws InterruptedException {
+    private Optional<V1.StatusReply> reply(CompletableFuture<V1.StatusReply> asked) throws InterruptedException {
         try {
-            return Optional.of(asked.get(WAIT_MILLIS, TimeUnit.MILLISECONDS));
+            return Optional.of(asked.get(Math.max(0, untilNanos - scheduler.nanoTime()), TimeUnit.NANOSECONDS));
         } catch (ExecutionException | TimeoutException e) {
             return Optional.empty();
         }
     }
 
-    private static NodeStatus silent(String endpoint, CompletableFuture<V1.StatusReply> asked) {
+    private NodeStatus silent(String endpoint, CompletableFuture<V1.StatusReply> asked) {
         String problem = asked.handle((reply, failure) -> failure == null ? "no answer" : failure.getMessage())
-                .getNow("no answer within " + ReadableDuration.ofMillis(WAIT_MILLIS));
+                .getNow("no answer within " + ReadableDuration.of(wait));
         return new NodeStatus(
                 endpoint, Optional.of(problem), "", "", "", Optional.empty(), 0, 0, Revision.NONE, "", 0, 0, Map.of());
     }

@@ -1,8 +1,10 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.lease;
 
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LeaseLostException;
 import io.whatnot.client.LeaseRequest.LeaseBody;
+import io.whatnot.client.internal.Owners;
+import io.whatnot.client.internal.session.SessionKeeper;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.util.concurrent.CancellationException;
@@ -21,6 +23,7 @@ final class AsyncBody<T extends @Nullable Object> {
 
     private final SessionKeeper keeper;
     private final LeaseBody<T> body;
+    private final String owner;
     private final CompletableFuture<T> ended = new CompletableFuture<>();
     /** Whether the body runs or has run, or must not run any more. */
     private boolean settled;
@@ -29,9 +32,11 @@ final class AsyncBody<T extends @Nullable Object> {
 
     private boolean abandoned;
 
-    AsyncBody(SessionKeeper keeper, LeaseBody<T> body) {
+    /** @param owner of the lease, for whom the body works: what it writes there is not locked for it */
+    AsyncBody(SessionKeeper keeper, LeaseBody<T> body, String owner) {
         this.keeper = keeper;
         this.body = body;
+        this.owner = owner;
     }
 
     /**
@@ -130,7 +135,7 @@ final class AsyncBody<T extends @Nullable Object> {
         T value = null;
         Throwable thrown = null;
         try {
-            value = lease.call(body.under(lease));
+            value = Owners.runAs(owner, () -> lease.call(body.under(lease)));
         } catch (Throwable e) { // whatever it is, the lease must not stay behind
             thrown = e;
         }

@@ -1,9 +1,10 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.lease;
 
 import io.whatnot.client.ClaimRequest;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.QueuePosition;
 import io.whatnot.client.SemaphoreClaim;
+import io.whatnot.client.internal.ClientFuture;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

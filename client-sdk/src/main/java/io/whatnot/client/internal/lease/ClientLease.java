@@ -1,13 +1,19 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.lease;
 
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LeaseLostException;
 import io.whatnot.client.LossReason;
 import io.whatnot.client.WhatnotException;
-import io.whatnot.client.internal.Guard.Afterwards;
-import io.whatnot.client.internal.PendingCall.Answered;
-import io.whatnot.client.internal.PendingCall.Handler;
-import io.whatnot.client.internal.TimeBound.Deadline;
+import io.whatnot.client.internal.ClientFuture;
+import io.whatnot.client.internal.ClientLock.DeferredActions;
+import io.whatnot.client.internal.Errors;
+import io.whatnot.client.internal.RestartableTimer;
+import io.whatnot.client.internal.connection.PendingCall;
+import io.whatnot.client.internal.connection.PendingCall.Answered;
+import io.whatnot.client.internal.connection.PendingCall.Handler;
+import io.whatnot.client.internal.session.ClientSession;
+import io.whatnot.client.internal.session.SessionKeeper;
+import io.whatnot.client.internal.session.TimeBound.Deadline;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
@@ -30,7 +36,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** A lease that was granted to this client. */
-final class ClientLease implements LeaseContext {
+public final class ClientLease implements LeaseContext {
     private final SessionKeeper keeper;
     private final ClientSession session;
     private final LeaseCommand.Acquire acquire;
@@ -65,7 +71,7 @@ final class ClientLease implements LeaseContext {
         this.targets = targets(acquire, granted);
         this.deadline =
                 granted.deadlineMillis() == 0 ? Deadline.NONE : new Deadline(granted.deadlineMillis(), session.epoch);
-        this.expiry = new RestartableTimer(keeper.scheduler(), keeper.guard(), this::watchBound);
+        this.expiry = new RestartableTimer(keeper.scheduler(), keeper.lock(), this::watchBound);
     }
 
     /** A claim with the pool that serves it, which it is reclaimed with. */
@@ -108,7 +114,7 @@ final class ClientLease implements LeaseContext {
         long left = heldUntilNanos() - keeper.leaseNanos();
         if (left <= 0) {
             // Whoever has been told no is never told yes again, whatever answer may be on its way.
-            keeper.guard().run(after -> lose(LossReason.UNPROVEN, after));
+            keeper.lock().run(deferred -> lose(LossReason.UNPROVEN, deferred));
         }
         return Math.max(0, left);
     }
@@ -126,10 +132,13 @@ final class ClientLease implements LeaseContext {
     @Override
     public void ensureHeld(Duration margin) {
         long left = leftNanos();
-        if (left <= 0 || Duration.ofNanos(left).compareTo(margin) < 0) {
-            throw lostException("the lease on " + targets() + " can be proven to be held for "
-                    + ReadableDuration.of(Duration.ofNanos(left)) + " more, and " + ReadableDuration.of(margin)
-                    + " are needed");
+        if (left <= 0) {
+            throw lostException("the lease on " + targets() + " may have ended");
+        }
+        if (Duration.ofNanos(left).compareTo(margin) < 0) {
+            throw lostException(
+                    "the lease on " + targets() + " is certain for only " + ReadableDuration.of(Duration.ofNanos(left))
+                            + " more, but " + ReadableDuration.of(margin) + " are needed");
         }
     }
 
@@ -139,11 +148,11 @@ final class ClientLease implements LeaseContext {
     }
 
     /** Has a lease with a ttl told lost when its time is up; others are their session's affair. */
-    void watchBound(Afterwards after) {
+    void watchBound(DeferredActions deferred) {
         if (deadline.isNone() || over) {
             return;
         }
-        loseIfUnproven(after);
+        loseIfUnproven(deferred);
         if (!over) {
             long left = keeper.bound().notReachedBefore(deadline) - keeper.leaseNanos();
             expiry.start(TimeUnit.NANOSECONDS.toMillis(left) + 1);
@@ -151,7 +160,7 @@ final class ClientLease implements LeaseContext {
     }
 
     /** What it is reclaimed by in a new epoch. */
-    SessionCommand.Held held() {
+    public SessionCommand.Held held() {
         return new SessionCommand.Held(
                 id().sequence(),
                 owner,
@@ -160,21 +169,21 @@ final class ClientLease implements LeaseContext {
     }
 
     /** It is held on in a new epoch. Guarded. */
-    void reclaimed(long deadlineMillis, long epoch) {
+    public void reclaimed(long deadlineMillis, long epoch) {
         if (!deadline.isNone()) {
             deadline = deadline.orLater(deadlineMillis, epoch);
         }
     }
 
     /** With a ttl it is lost when that may be over; without one it goes with its session. Guarded. */
-    void loseIfUnproven(Afterwards after) {
+    public void loseIfUnproven(DeferredActions deferred) {
         if (!deadline.isNone() && keeper.bound().notReachedBefore(deadline) - keeper.leaseNanos() <= 0) {
-            lose(LossReason.EXPIRED, after);
+            lose(LossReason.EXPIRED, deferred);
         }
     }
 
     /** It is lost: whoever cares is told, once, and the cluster is told to end it, in case it has not. Guarded. */
-    void lose(LossReason why, Afterwards after) {
+    public void lose(LossReason why, DeferredActions deferred) {
         if (over) {
             return;
         }
@@ -182,12 +191,12 @@ final class ClientLease implements LeaseContext {
         over = true;
         expiry.stop();
         for (Interruption body : bodies) {
-            after.then(body::fire);
+            deferred.add(body::fire);
         }
         bodies.clear();
-        after.then(() -> lost.complete(why));
+        deferred.add(() -> lost.complete(why));
         if (session.leases.remove(id().sequence()) != null && !session.over) {
-            sendRelease(new CompletableFuture<>(), after);
+            sendRelease(new CompletableFuture<>(), deferred);
         }
     }
 
@@ -212,18 +221,18 @@ final class ClientLease implements LeaseContext {
     private CompletableFuture<Void> sendRenew() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         if (!isHeld()) {
-            done.completeExceptionally(lostException("the lease on " + targets() + " is not held any more"));
+            done.completeExceptionally(lostException("the lease on " + targets() + " is no longer held"));
         } else if (deadline.isNone()) {
             done.complete(null);
         } else {
-            keeper.guard()
-                    .run(after -> keeper.sendIn(
+            keeper.lock()
+                    .run(deferred -> keeper.sendIn(
                             session,
                             owner,
                             new LeaseCommand.Renew(id().sequence(), 0),
                             keeper.requestDeadline(),
                             renewHandler(done),
-                            after));
+                            deferred));
         }
         return done;
     }
@@ -231,23 +240,23 @@ final class ClientLease implements LeaseContext {
     private Handler renewHandler(CompletableFuture<Void> done) {
         return new Handler() {
             @Override
-            public void answered(Answered answer, Afterwards after) {
+            public void answered(Answered answer, DeferredActions deferred) {
                 if (answer.result() instanceof Result.Renewed renewed) {
                     if (session.isOf(answer.epoch())) {
                         deadline = deadline.orLater(renewed.deadlineMillis(), answer.epoch());
                     }
-                    after.then(() -> done.complete(null));
+                    deferred.add(() -> done.complete(null));
                 } else if (answer.result() instanceof Refused refused) {
                     if (refused.code() == ErrorCode.LEASE_LOST) {
-                        lose(Errors.reason(refused), after);
+                        lose(Errors.reason(refused), deferred);
                     }
-                    after.then(() -> done.completeExceptionally(Errors.of(refused)));
+                    deferred.add(() -> done.completeExceptionally(Errors.of(refused)));
                 }
             }
 
             @Override
-            public void failed(WhatnotException why, Afterwards after) {
-                after.then(() -> done.completeExceptionally(why));
+            public void failed(WhatnotException why, DeferredActions deferred) {
+                deferred.add(() -> done.completeExceptionally(why));
             }
         };
     }
@@ -281,12 +290,12 @@ final class ClientLease implements LeaseContext {
     @Override
     public <T extends @Nullable Object> T call(Callable<T> body) throws Exception {
         if (!isHeld()) {
-            throw lostException("the lease on " + targets() + " is not held any more");
+            throw lostException("the lease on " + targets() + " is no longer held");
         }
         Interruption interruption = new Interruption(Thread.currentThread());
-        keeper.guard().run(after -> {
+        keeper.lock().run(deferred -> {
             if (over && reason != null) {
-                after.then(interruption::fire);
+                deferred.add(interruption::fire);
             } else {
                 bodies.add(interruption);
             }
@@ -310,7 +319,7 @@ final class ClientLease implements LeaseContext {
 
     /** Whether the body was interrupted; the interrupt is not left to what comes after it. */
     private boolean end(Interruption interruption) {
-        keeper.guard().run(after -> bodies.remove(interruption));
+        keeper.lock().run(deferred -> bodies.remove(interruption));
         boolean fired = interruption.end();
         if (fired) {
             Thread.interrupted();
@@ -319,7 +328,7 @@ final class ClientLease implements LeaseContext {
     }
 
     private LeaseLostException stopped() {
-        return lostException("the lease on " + targets() + " was lost while work went on under it: " + reason);
+        return lostException("the lease on " + targets() + " was lost during the work: " + reason);
     }
 
     // ---- ending it
@@ -330,7 +339,7 @@ final class ClientLease implements LeaseContext {
     }
 
     private CompletableFuture<Void> release() {
-        return keeper.guard().get(after -> {
+        return keeper.lock().get(deferred -> {
             if (released == null) {
                 released = new CompletableFuture<>();
                 if (over || session.over) {
@@ -340,7 +349,7 @@ final class ClientLease implements LeaseContext {
                     expiry.stop();
                     bodies.clear();
                     session.leases.remove(id().sequence());
-                    sendRelease(released, after);
+                    sendRelease(released, deferred);
                 }
                 over = true;
             }
@@ -349,7 +358,7 @@ final class ClientLease implements LeaseContext {
     }
 
     /** However long it takes: a lease that this client does not use must not stay in others' way. */
-    private void sendRelease(CompletableFuture<Void> done, Afterwards after) {
+    private void sendRelease(CompletableFuture<Void> done, DeferredActions deferred) {
         keeper.sendIn(
                 session,
                 owner,
@@ -357,16 +366,16 @@ final class ClientLease implements LeaseContext {
                 PendingCall.NO_DEADLINE,
                 new Handler() {
                     @Override
-                    public void answered(Answered answer, Afterwards after) {
-                        after.then(() -> done.complete(null));
+                    public void answered(Answered answer, DeferredActions deferred) {
+                        deferred.add(() -> done.complete(null));
                     }
 
                     @Override
-                    public void failed(WhatnotException why, Afterwards after) {
-                        after.then(() -> done.complete(null)); // its session is over, and so is it
+                    public void failed(WhatnotException why, DeferredActions deferred) {
+                        deferred.add(() -> done.complete(null)); // its session is over, and so is it
                     }
                 },
-                after);
+                deferred);
     }
 
     @Override

@@ -1,9 +1,14 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.lease;
 
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LeaseRequest;
 import io.whatnot.client.LockTimeoutException;
 import io.whatnot.client.QueuePosition;
+import io.whatnot.client.internal.ClientFuture;
+import io.whatnot.client.internal.Durations;
+import io.whatnot.client.internal.Errors;
+import io.whatnot.client.internal.Owners;
+import io.whatnot.client.internal.session.SessionKeeper;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
@@ -17,13 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A lease that some client may ask for. */
-final class ClientLeaseRequest implements LeaseRequest {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientLeaseRequest.class);
-
+public final class ClientLeaseRequest implements LeaseRequest {
     private final SessionKeeper keeper;
     private final String namespace;
     private final List<Target> targets;
@@ -33,7 +34,7 @@ final class ClientLeaseRequest implements LeaseRequest {
     private final @Nullable String owner;
     private final Consumer<QueuePosition> onQueued;
 
-    ClientLeaseRequest(SessionKeeper keeper, String namespace, List<Target> targets) {
+    public ClientLeaseRequest(SessionKeeper keeper, String namespace, List<Target> targets) {
         this(
                 keeper,
                 namespace,
@@ -82,8 +83,8 @@ final class ClientLeaseRequest implements LeaseRequest {
     public ClientLeaseRequest ttl(Duration ttl) {
         if (ttl.isZero()) {
             throw new IllegalArgumentException(
-                    "the ttl of a lease is 0, but must be from 100 ms to a day; leave ttl out"
-                            + " for a lease that lives as long as its session");
+                    "the ttl of a lease is 0, but must be from 100 ms to a day; for a lease that lasts as"
+                            + " long as its session, remove ttl");
         }
         return new ClientLeaseRequest(keeper, namespace, targets, ttl, waitTimeout, label, owner, onQueued);
     }
@@ -150,8 +151,9 @@ final class ClientLeaseRequest implements LeaseRequest {
 
     @Override
     public <T extends @Nullable Object> CompletableFuture<T> callAsync(Executor executor, LeaseBody<T> body) {
-        AsyncBody<T> work = new AsyncBody<>(keeper, body);
-        return UnderLease.start(acquireAsync(), lease -> work.begin(lease, executor), work::abandon);
+        String bodyOwner = owner == null ? Owners.ofBody() : owner;
+        AsyncBody<T> work = new AsyncBody<>(keeper, body, bodyOwner);
+        return UnderLease.start(owner(bodyOwner).acquireAsync(), lease -> work.begin(lease, executor), work::abandon);
     }
 
     @Override
@@ -167,7 +169,7 @@ final class ClientLeaseRequest implements LeaseRequest {
         long deadline = keeper.requestDeadline() + TimeUnit.MILLISECONDS.toNanos(acquire.waitMillis());
         Consumer<QueuePosition> listener = position -> keeper.callbacks().execute(() -> tell(position));
         LeaseTicket ticket = new LeaseTicket(keeper, acquire, Owners.checked(owner), deadline, listener);
-        keeper.guard().run(ticket::ask);
+        keeper.lock().run(ticket::ask);
         return ticket;
     }
 
@@ -175,13 +177,14 @@ final class ClientLeaseRequest implements LeaseRequest {
         try {
             onQueued.accept(position);
         } catch (Throwable e) { // whatever it is, the request goes on
-            LOG.error("the listener of a request for {} in {} failed", targets, namespace, e);
+            keeper.logger(ClientLeaseRequest.class)
+                    .error("the listener of a request for {} in {} failed", targets, namespace, e);
         }
     }
 
     private void takeBack(LeaseTicket ticket) {
         ticket.granted().thenAccept(LeaseContext::releaseAsync); // first: the grant may be on its way
-        keeper.guard().run(ticket::takeBack);
+        keeper.lock().run(ticket::takeBack);
     }
 
     String namespace() {

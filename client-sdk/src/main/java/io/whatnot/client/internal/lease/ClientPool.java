@@ -1,10 +1,15 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.lease;
 
 import io.whatnot.client.Consistency;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.PoolOption;
 import io.whatnot.client.SemaphorePool;
+import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.Errors;
+import io.whatnot.client.internal.Owners;
+import io.whatnot.client.internal.session.Requests;
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.PoolCommand;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
@@ -14,7 +19,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A semaphore pool, by way of a client. */
-final class ClientPool implements SemaphorePool {
+public final class ClientPool implements SemaphorePool {
     private final Requests requests;
     private final String namespace;
     private final AbsolutePath path;
@@ -22,7 +27,7 @@ final class ClientPool implements SemaphorePool {
     /** The lease that changes name, or null. */
     private final @Nullable LeaseContext lease;
 
-    ClientPool(Requests requests, String namespace, AbsolutePath path) {
+    public ClientPool(Requests requests, String namespace, AbsolutePath path) {
         this(requests, namespace, path, null);
     }
 
@@ -45,6 +50,22 @@ final class ClientPool implements SemaphorePool {
     @Override
     public AbsolutePath path() {
         return path;
+    }
+
+    /** The command that makes a pool here for this path alone. */
+    PoolCommand creation(long size) {
+        return new PoolCommand.Create(namespace, path, size, false, false, 0);
+    }
+
+    /** Makes the pool unless there is one; goes on when the thread is interrupted. */
+    void createIfAbsent(PoolCommand creation) {
+        try {
+            Errors.awaitUninterruptibly(requests.command(Owners.ofThread(), creation, Result.Done.class));
+        } catch (WhatnotException e) {
+            if (e.code() != ErrorCode.POOL_EXISTS) {
+                throw e;
+            }
+        }
     }
 
     @Override

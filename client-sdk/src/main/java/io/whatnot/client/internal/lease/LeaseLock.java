@@ -1,4 +1,4 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.lease;
 
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LeaseLostException;
@@ -21,7 +21,7 @@ import java.util.concurrent.locks.Lock;
  * Leases as a {@link Lock}: each thread that locks gets one, and each time it locks again another, which the cluster grants
  * at once, for they are of one owner.
  */
-final class LeaseLock implements Lock {
+public final class LeaseLock implements Lock {
     private static final Duration LONGEST = Duration.ofMillis(LeaseCommand.TTL_MILLIS_MAX);
 
     /**
@@ -31,14 +31,14 @@ final class LeaseLock implements Lock {
      * @param namespace where the lock is
      * @param targets its path and mode
      */
-    record Held(Thread thread, String namespace, List<Target> targets) {}
+    public record Held(Thread thread, String namespace, List<Target> targets) {}
 
     private final ClientLeaseRequest request;
     private final String name;
     /** What the threads of this client have, the last they got first. Only that thread changes its own. */
     private final Map<Held, Deque<LeaseContext>> held;
 
-    LeaseLock(ClientLeaseRequest request, Map<Held, Deque<LeaseContext>> held) {
+    public LeaseLock(ClientLeaseRequest request, Map<Held, Deque<LeaseContext>> held) {
         this.request = request;
         this.name = request.toString();
         this.held = held;
@@ -121,14 +121,15 @@ final class LeaseLock implements Lock {
         if (!wasHeld) {
             throw new LeaseLostException(
                     lease.lost().getNow(LossReason.UNPROVEN),
-                    "the lock on " + lease.targets() + " was lost before it was unlocked: what was done meanwhile may"
-                            + " not have been done alone");
+                    "the lock on " + lease.targets()
+                            + " was lost before it was unlocked: another client may have held it at the same time");
         }
     }
 
     @Override
     public Condition newCondition() {
-        throw new UnsupportedOperationException("locks of a cluster have no conditions; watch an element instead");
+        throw new UnsupportedOperationException(
+                "locks of a cluster do not support conditions; watch an element instead");
     }
 
     @Override

@@ -1,11 +1,18 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.lease;
 
 import io.whatnot.client.Outcome;
 import io.whatnot.client.QueuePosition;
 import io.whatnot.client.WhatnotException;
-import io.whatnot.client.internal.Guard.Afterwards;
-import io.whatnot.client.internal.PendingCall.Answered;
-import io.whatnot.client.internal.PendingCall.Handler;
+import io.whatnot.client.internal.ClientLock.DeferredActions;
+import io.whatnot.client.internal.Errors;
+import io.whatnot.client.internal.RestartableTimer;
+import io.whatnot.client.internal.connection.PendingCall;
+import io.whatnot.client.internal.connection.PendingCall.Answered;
+import io.whatnot.client.internal.connection.PendingCall.Handler;
+import io.whatnot.client.internal.connection.RequestSender;
+import io.whatnot.client.internal.connection.RequestText;
+import io.whatnot.client.internal.session.ClientSession;
+import io.whatnot.client.internal.session.SessionKeeper;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.ReadableDuration;
@@ -23,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * connected to pushes what it finds in the log. The two may come in any order, and more than once. So both mean the same
  * here: whichever comes first is the answer, and what comes after the request was granted or refused changes nothing.
  */
-final class LeaseTicket implements Handler {
+public final class LeaseTicket implements Handler {
     private static final long CHECK_MILLIS = 200;
 
     private final SessionKeeper keeper;
@@ -32,6 +39,8 @@ final class LeaseTicket implements Handler {
     private final long deadlineNanos;
     /** When the wait in the queue is over for this client if no node can be reached. */
     private final long unreachedNanos;
+    /** When the wait is over. */
+    private final long waitNanos;
     /** When it gives up asking if no node can be reached, although the wait may last longer. */
     private long answerNanos;
 
@@ -61,9 +70,10 @@ final class LeaseTicket implements Handler {
         this.deadlineNanos = deadlineNanos;
         long wait = acquire.waitMillis() + keeper.waitMarginMillis(acquire.waitMillis());
         this.unreachedNanos = keeper.nanoTime() + TimeUnit.MILLISECONDS.toNanos(wait);
+        this.waitNanos = keeper.nanoTime() + TimeUnit.MILLISECONDS.toNanos(acquire.waitMillis());
         this.answerNanos = earlier(unreachedNanos, keeper.requestDeadline());
         this.onQueued = onQueued;
-        this.giveUp = new RestartableTimer(keeper.scheduler(), keeper.guard(), this::timeIsUp);
+        this.giveUp = new RestartableTimer(keeper.scheduler(), keeper.lock(), this::timeIsUp);
     }
 
     private static long earlier(long nanos, long others) {
@@ -75,14 +85,15 @@ final class LeaseTicket implements Handler {
         return granted;
     }
 
-    void ask(Afterwards after) {
-        moved(keeper.send(owner, acquire, deadlineNanos, this, after));
+    void ask(DeferredActions deferred) {
+        moved(keeper.send(owner, acquire, deadlineNanos, this, deferred));
     }
 
     /** It is sent under another number: from now on pushes for that number are for it. */
     @Override
     public void moved(PendingCall now) {
         now.unreachedDeadlineNanos = answerNanos;
+        now.limitedDeadlineNanos = waitNanos;
         leaveSession();
         call = now;
         session = now.session;
@@ -108,29 +119,29 @@ final class LeaseTicket implements Handler {
     // ---- what becomes of it
 
     @Override
-    public void answered(Answered answer, Afterwards after) {
+    public void answered(Answered answer, DeferredActions deferred) {
         call = null;
         if (!over) {
-            heard(answer.result(), after);
+            heard(answer.result(), deferred);
         }
     }
 
     /** A push says what became of it. If there is no answer yet, none is needed any more. */
-    void pushed(Result result, Afterwards after) {
+    public void pushed(Result result, DeferredActions deferred) {
         if (call != null) {
             keeper.sender().drop(call);
             session().unanswered.remove(sequence);
             call = null;
         }
-        heard(result, after);
+        heard(result, deferred);
     }
 
-    private void heard(Result result, Afterwards after) {
+    private void heard(Result result, DeferredActions deferred) {
         ClientSession in = session();
         if (result instanceof Result.Queued position) {
             if (!queued) {
                 QueuePosition shown = new QueuePosition(position.position(), position.blockers());
-                after.then(() -> onQueued.accept(shown));
+                deferred.add(() -> onQueued.accept(shown));
             }
             waits();
         } else if (result instanceof Result.Granted && in.reclaiming != null) {
@@ -140,23 +151,23 @@ final class LeaseTicket implements Handler {
             end();
             ClientLease held = new ClientLease(keeper, in, acquire, owner, lease);
             in.leases.put(sequence, held);
-            held.watchBound(after);
-            after.then(() -> granted.complete(held));
+            held.watchBound(deferred);
+            deferred.add(() -> granted.complete(held));
         } else if (result instanceof Refused refused && refused.code() == ErrorCode.STALE_REQUEST) {
             // The cluster has forgotten that it waits, but not that its number was used: it has to wait under another.
             answerNanos = keeper.requestDeadline();
-            moved(keeper.sendIn(in, owner, acquire, deadlineNanos, this, after));
+            moved(keeper.sendIn(in, owner, acquire, deadlineNanos, this, deferred));
         } else if (result instanceof Refused refused) {
             end();
             in.ends.add(sequence);
-            after.then(() -> granted.completeExceptionally(Errors.of(readable(refused))));
+            deferred.add(() -> granted.completeExceptionally(Errors.of(readable(refused))));
         } else {
             failed(
                     new WhatnotException(
                             ErrorCode.INTERNAL,
                             Outcome.UNKNOWN,
                             "the node gave an unexpected answer to a request for a lease"),
-                    after);
+                    deferred);
         }
     }
 
@@ -167,10 +178,10 @@ final class LeaseTicket implements Handler {
         }
     }
 
-    private void timeIsUp(Afterwards after) {
+    private void timeIsUp(DeferredActions deferred) {
         long left = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - keeper.nanoTime());
         if (left > 0 && keeper.sender().isServed()) {
-            askAgain(after); // the cluster may only be late; if it is gone, this shows it
+            askAgain(deferred); // the cluster may only be late; if it is gone, this shows it
             giveUp.start(Math.min(left, CHECK_MILLIS));
             return;
         }
@@ -181,7 +192,7 @@ final class LeaseTicket implements Handler {
                         "could not " + RequestText.of(acquire)
                                 + ": the cluster did not answer in time. If the lease was granted, it is being"
                                 + " released now"),
-                after);
+                deferred);
     }
 
     /** The cluster says for how many milliseconds the request waited, which may be a whole day. */
@@ -191,37 +202,39 @@ final class LeaseTicket implements Handler {
         }
         String waited = ReadableDuration.ofMillis(acquire.waitMillis());
         return new Refused(
-                refused.code(), "could not " + RequestText.of(acquire) + " within " + waited, refused.detail());
+                refused.code(),
+                "could not " + RequestText.of(acquire) + " within " + waited + Errors.inTheWay(refused.detail()),
+                refused.detail());
     }
 
     @Override
-    public void failed(WhatnotException why, Afterwards after) {
+    public void failed(WhatnotException why, DeferredActions deferred) {
         if (over) {
             return;
         }
-        after.then(() -> granted.completeExceptionally(why));
+        deferred.add(() -> granted.completeExceptionally(why));
         if (why.outcome() == Outcome.UNKNOWN && !session().over) {
-            takeBack(after);
+            takeBack(deferred);
         } else {
             end();
         }
     }
 
-    void sessionEnded(ErrorCode code, String why, Afterwards after) {
+    public void sessionEnded(ErrorCode code, String why, DeferredActions deferred) {
         end();
-        after.then(() -> granted.completeExceptionally(new WhatnotException(code, Outcome.NOT_APPLIED, why)));
+        deferred.add(() -> granted.completeExceptionally(new WhatnotException(code, Outcome.NOT_APPLIED, why)));
     }
 
-    /** The line is new: a push may have got lost with the old one. */
-    void askAgain(Afterwards after) {
+    /** The connection is new: a push may have been lost with the old one. */
+    public void askAgain(DeferredActions deferred) {
         if (call == null) { // else it is sent again by itself
             call = new PendingCall(session(), sequence, owner, acquire, true, PendingCall.NO_DEADLINE, this);
-            keeper.sender().submit(call, after);
+            keeper.sender().submit(call, deferred);
         }
     }
 
     /** Nobody wants it any more: it is withdrawn, or released if it was granted meanwhile. */
-    void takeBack(Afterwards after) {
+    void takeBack(DeferredActions deferred) {
         ClientSession in = session();
         if (over || in.over) {
             return;
@@ -236,17 +249,28 @@ final class LeaseTicket implements Handler {
         if (asked != null) {
             asked.bound = true;
         }
-        keeper.sendIn(in, owner, new LeaseCommand.Cancel(sequence), PendingCall.NO_DEADLINE, CANCEL, after);
+        in.withdrawing(owner, sequence);
+        keeper.sendIn(
+                in,
+                owner,
+                new LeaseCommand.Cancel(sequence),
+                PendingCall.NO_DEADLINE,
+                new Withdrawal(in, owner, sequence),
+                deferred);
     }
 
     /** A cancel is sent until it is answered, or the session is over; nobody waits for that. */
-    private static final Handler CANCEL = new Handler() {
+    private record Withdrawal(ClientSession session, String owner, long sequence) implements Handler {
         @Override
-        public void answered(Answered answer, Afterwards after) {}
+        public void answered(Answered answer, DeferredActions deferred) {
+            session.withdrawn(owner, sequence);
+        }
 
         @Override
-        public void failed(WhatnotException why, Afterwards after) {}
-    };
+        public void failed(WhatnotException why, DeferredActions deferred) {
+            session.withdrawn(owner, sequence);
+        }
+    }
 
     private ClientSession session() {
         if (session == null) {

@@ -1,4 +1,4 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.lease;
 
 import io.whatnot.client.SemaphoreClaim;
 import java.util.ArrayList;
@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * The permits of one semaphore that this client has acquired and not released. Claims end as a whole, so some permits may be
  * released while their claim goes on. Not safe for several threads at once.
  */
-final class Permits {
+public final class Permits {
     /** By how many permits they have, the latest last. */
     private final TreeMap<Long, List<SemaphoreClaim>> claims = new TreeMap<>();
 

@@ -1,4 +1,4 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.lease;
 
 import io.whatnot.client.ClusterSemaphore;
 import io.whatnot.client.LeaseLostException;
@@ -7,27 +7,70 @@ import io.whatnot.client.LossReason;
 import io.whatnot.client.Outcome;
 import io.whatnot.client.SemaphoreClaim;
 import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.Owners;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
+import io.whatnot.core.model.PoolCommand;
 import io.whatnot.core.model.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentMap;
+import org.jspecify.annotations.Nullable;
 
 /** Claims on a pool as permits of a semaphore: what is acquired together is one claim, with an owner of its own. */
-final class PoolSemaphore implements ClusterSemaphore {
+public final class PoolSemaphore implements ClusterSemaphore {
     private static final Duration LONGEST = Duration.ofMillis(LeaseCommand.TTL_MILLIS_MAX);
 
     private final ClientPool pool;
     private final String name;
     /** What this client has acquired, by the name of the semaphore: all objects for one path are the same semaphore. */
     private final ConcurrentMap<String, Permits> acquired;
+    /** Makes the pool; null if others do. */
+    private final @Nullable PoolCommand creation;
+    /** Whether the pool is there, as far as is known. */
+    private volatile boolean made;
 
-    PoolSemaphore(ClientPool pool, String name, ConcurrentMap<String, Permits> acquired) {
+    /** The permits of a pool that others make. */
+    public PoolSemaphore(ClientPool pool, String name, ConcurrentMap<String, Permits> acquired) {
+        this(pool, name, acquired, null);
+    }
+
+    /** The permits of a pool that first use makes, with so many slots. */
+    public PoolSemaphore(ClientPool pool, String name, ConcurrentMap<String, Permits> acquired, long size) {
+        this(pool, name, acquired, pool.creation(size));
+    }
+
+    private PoolSemaphore(
+            ClientPool pool, String name, ConcurrentMap<String, Permits> acquired, @Nullable PoolCommand creation) {
         this.pool = pool;
         this.name = name;
         this.acquired = acquired;
+        this.creation = creation;
+        this.made = creation == null;
+    }
+
+    /** What is done with the pool. */
+    private interface Use<T, E extends Exception> {
+        T run() throws E;
+    }
+
+    /** Makes the pool before its first use, and again when the cluster has lost it. */
+    private <T, E extends Exception> T use(Use<T, E> use) throws E {
+        while (true) {
+            if (creation != null && !made) {
+                pool.createIfAbsent(creation);
+                made = true;
+            }
+            try {
+                return use.run();
+            } catch (WhatnotException e) {
+                if (creation == null || e.code() != ErrorCode.NO_SUCH_POOL) {
+                    throw e;
+                }
+                made = false;
+            }
+        }
     }
 
     private ClientClaimRequest request(int permits, Duration atMost) {
@@ -53,7 +96,7 @@ final class PoolSemaphore implements ClusterSemaphore {
     public void acquireUninterruptibly(int permits) {
         while (true) {
             try {
-                add(request(permits, LONGEST).acquireUninterruptibly());
+                add(use(() -> request(permits, LONGEST).acquireUninterruptibly()));
                 return;
             } catch (LockTimeoutException e) {
                 // a day is the longest wait there is
@@ -65,7 +108,7 @@ final class PoolSemaphore implements ClusterSemaphore {
     @Override
     public boolean tryAcquire() {
         try {
-            add(request(1, Duration.ZERO).acquireUninterruptibly());
+            add(use(() -> request(1, Duration.ZERO).acquireUninterruptibly()));
             return true;
         } catch (LockTimeoutException e) {
             return false;
@@ -78,10 +121,16 @@ final class PoolSemaphore implements ClusterSemaphore {
             throw new InterruptedException();
         }
         try {
-            add(request(permits, atMost).acquire());
+            add(use(() -> request(permits, atMost).acquire()));
             return true;
         } catch (LockTimeoutException e) {
             return false;
+        } catch (WhatnotException e) {
+            if (e.code() == ErrorCode.TIMEOUT) {
+                return false; // the cluster did not say so in time, perhaps for want of a leader; the request is
+                // withdrawn
+            }
+            throw e;
         }
     }
 
@@ -95,7 +144,7 @@ final class PoolSemaphore implements ClusterSemaphore {
             throw new LeaseLostException(
                     lost.get(0).lost().getNow(LossReason.UNPROVEN),
                     "permits of the " + pool
-                            + " were lost before they were released: others may have had them meanwhile");
+                            + " were lost before they were released: other clients may have had them at the same time");
         }
     }
 
@@ -107,8 +156,8 @@ final class PoolSemaphore implements ClusterSemaphore {
         acquired.compute(name, (same, present) -> {
             long count = present == null ? 0 : present.count();
             if (present == null || permits > count) {
-                throw new IllegalStateException("can't release " + permits + " permits of the " + pool + ": " + count
-                        + " are acquired by this client");
+                throw new IllegalStateException(
+                        "can't release " + permits + " permits of the " + pool + ": this client has only " + count);
             }
             taken.addAll(present.take(permits));
             return present.count() == 0 ? null : present;
@@ -118,10 +167,10 @@ final class PoolSemaphore implements ClusterSemaphore {
 
     @Override
     public long availablePermits() throws InterruptedException {
-        Result.PoolView view = pool.describe()
+        Result.PoolView view = use(() -> pool.describe()
                 .pool()
                 .orElseThrow(() -> new WhatnotException(
-                        ErrorCode.NO_SUCH_POOL, Outcome.NOT_APPLIED, "no pool serves " + pool.path()));
+                        ErrorCode.NO_SUCH_POOL, Outcome.NOT_APPLIED, "there is no pool for " + pool.path())));
         return Math.max(0, view.size() - view.used());
     }
 

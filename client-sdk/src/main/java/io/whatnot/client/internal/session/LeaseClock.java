@@ -1,4 +1,4 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.session;
 
 import io.whatnot.core.time.Scheduler;
 import java.time.InstantSource;

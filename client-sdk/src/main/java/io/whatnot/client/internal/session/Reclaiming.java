@@ -1,13 +1,15 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.session;
 
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LossReason;
 import io.whatnot.client.Recovered;
 import io.whatnot.client.WhatnotException;
-import io.whatnot.client.internal.Guard.Afterwards;
-import io.whatnot.client.internal.PendingCall.Answered;
-import io.whatnot.client.internal.PendingCall.Handler;
-import io.whatnot.client.internal.TimeBound.Deadline;
+import io.whatnot.client.internal.ClientLock.DeferredActions;
+import io.whatnot.client.internal.connection.PendingCall;
+import io.whatnot.client.internal.connection.PendingCall.Answered;
+import io.whatnot.client.internal.connection.PendingCall.Handler;
+import io.whatnot.client.internal.lease.ClientLease;
+import io.whatnot.client.internal.session.TimeBound.Deadline;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result;
@@ -21,16 +23,12 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Says, in a new epoch, what a session holds, part by part, until it is answered or the session's time is up. Until then
  * the session and its leases have the bounds that they had in the epoch before. Guarded.
  */
-final class Reclaiming implements Handler {
-    private static final Logger LOG = LoggerFactory.getLogger(Reclaiming.class);
-
+public final class Reclaiming implements Handler {
     /** The most leases of a part, and about the most bytes. */
     private static final int LEASES_MAX = 500;
 
@@ -90,12 +88,12 @@ final class Reclaiming implements Handler {
         return epoch;
     }
 
-    ClientSession session() {
+    public ClientSession session() {
         return session;
     }
 
     /** Sends the next part. */
-    void send(Afterwards after) {
+    void send(DeferredActions deferred) {
         List<Held> part = parts.remove();
         SessionCommand.Reclaim reclaim = new SessionCommand.Reclaim(
                 session.secret,
@@ -108,7 +106,7 @@ final class Reclaiming implements Handler {
                 outstanding,
                 !parts.isEmpty());
         call = new PendingCall(null, 0, "", reclaim, true, PendingCall.NO_DEADLINE, this);
-        keeper.sender().submit(call, after);
+        keeper.sender().submit(call, deferred);
     }
 
     /** Sends nothing more. */
@@ -119,26 +117,26 @@ final class Reclaiming implements Handler {
     }
 
     @Override
-    public void answered(Answered answer, Afterwards after) {
+    public void answered(Answered answer, DeferredActions deferred) {
         if (session.reclaiming != this) {
             return;
         }
         if (answer.result() instanceof Result.Reclaimed reclaimed) {
-            reclaimed.leases().forEach(lease -> reclaimed(lease, after));
+            reclaimed.leases().forEach(lease -> reclaimed(lease, deferred));
             if (parts.isEmpty()) {
-                done(reclaimed.deadlineMillis(), after);
+                done(reclaimed.deadlineMillis(), deferred);
             } else {
-                send(after);
+                send(deferred);
             }
         } else {
             Refused why = answer.result() instanceof Refused refused
                     ? refused
                     : new Refused(ErrorCode.INTERNAL, "the node gave an unexpected answer");
-            keeper.notReclaimed(session, why, after);
+            keeper.notReclaimed(session, why, deferred);
         }
     }
 
-    private void reclaimed(Result.ReclaimedLease answer, Afterwards after) {
+    private void reclaimed(Result.ReclaimedLease answer, DeferredActions deferred) {
         ClientLease lease = session.leases.get(answer.sequence());
         if (lease == null) {
             return; // released, or lost, while this was under way
@@ -148,43 +146,44 @@ final class Reclaiming implements Handler {
             kept.add(lease);
         } else {
             session.leases.remove(answer.sequence());
-            lease.lose(LossReason.MEMORY_LOST, after);
+            lease.lose(LossReason.MEMORY_LOST, deferred);
             lost.add(lease);
         }
     }
 
-    private void done(long deadlineMillis, Afterwards after) {
+    private void done(long deadlineMillis, DeferredActions deferred) {
         session.reclaiming = null;
         session.epoch = epoch;
         session.deadline = new Deadline(deadlineMillis, epoch);
-        LOG.warn(
-                "the cluster lost its state and started again in epoch {}; session {} kept {} leases and lost {}",
-                epoch,
-                session.id,
-                kept.size(),
-                lost.size());
-        tell(after);
-        keeper.attached(session, after);
+        keeper.logger(Reclaiming.class)
+                .warn(
+                        "the cluster lost its state and started again in epoch {}; session {} kept {} leases and lost {}",
+                        epoch,
+                        session.id,
+                        kept.size(),
+                        lost.size());
+        tell(deferred);
+        keeper.attached(session, deferred);
     }
 
     /** It is too late: all that has not been lost before now is. */
-    void failed(Afterwards after) {
+    void failed(DeferredActions deferred) {
         stop();
         session.reclaiming = null;
         lost.addAll(session.leases.values());
         kept.clear();
-        tell(after);
+        tell(deferred);
     }
 
-    private void tell(Afterwards after) {
+    private void tell(DeferredActions deferred) {
         Recovered recovered = new Recovered(epoch, kept, lost);
-        after.then(() -> keeper.tellRecovered(recovered));
+        deferred.add(() -> keeper.tellRecovered(recovered));
     }
 
     @Override
-    public void failed(WhatnotException why, Afterwards after) {
+    public void failed(WhatnotException why, DeferredActions deferred) {
         if (session.reclaiming == this) {
-            keeper.notReclaimed(session, new Refused(why.code(), why.explanation()), after);
+            keeper.notReclaimed(session, new Refused(why.code(), why.explanation()), deferred);
         }
     }
 }

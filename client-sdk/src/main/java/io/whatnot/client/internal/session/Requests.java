@@ -1,12 +1,18 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.session;
 
 import io.whatnot.client.Consistency;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
-import io.whatnot.client.internal.Guard.Afterwards;
-import io.whatnot.client.internal.PendingCall.Answered;
-import io.whatnot.client.internal.PendingCall.Handler;
+import io.whatnot.client.internal.ClientFuture;
+import io.whatnot.client.internal.ClientLock.DeferredActions;
+import io.whatnot.client.internal.Errors;
+import io.whatnot.client.internal.connection.PendingCall;
+import io.whatnot.client.internal.connection.PendingCall.Answered;
+import io.whatnot.client.internal.connection.PendingCall.Handler;
+import io.whatnot.client.internal.lease.LeaseLock;
+import io.whatnot.client.internal.lease.Permits;
+import io.whatnot.client.internal.lease.PoolSemaphore;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseId;
@@ -23,61 +29,62 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Commands and reads as futures of their results. */
-final class Requests {
+public final class Requests {
     private final SessionKeeper keeper;
     /** What threads hold through {@link LeaseLock}s. */
-    final Map<LeaseLock.Held, Deque<LeaseContext>> locks = new ConcurrentHashMap<>();
+    public final Map<LeaseLock.Held, Deque<LeaseContext>> locks = new ConcurrentHashMap<>();
     /** What this client has acquired through {@link PoolSemaphore}s, by namespace and path; nothing where there is none. */
-    final ConcurrentMap<String, Permits> permits = new ConcurrentHashMap<>();
+    public final ConcurrentMap<String, Permits> permits = new ConcurrentHashMap<>();
 
     /** The newest revision this client has seen or made. */
     private final AtomicLong seen = new AtomicLong();
 
-    Requests(SessionKeeper keeper) {
+    public Requests(SessionKeeper keeper) {
         this.keeper = keeper;
     }
 
-    SessionKeeper keeper() {
+    public SessionKeeper keeper() {
         return keeper;
     }
 
     /** The newest revision this client has seen or made. */
-    long newestSeen() {
+    public long newestSeen() {
         return seen.get();
     }
 
     /** The same future for users: see {@link ClientFuture}. */
-    <T> CompletableFuture<T> forUser(CompletableFuture<T> future) {
+    public <T> CompletableFuture<T> forUser(CompletableFuture<T> future) {
         return ClientFuture.of(future, keeper.callbacks());
     }
 
-    <R extends Result> CompletableFuture<R> command(String owner, Command command, Class<R> type) {
+    public <R extends Result> CompletableFuture<R> command(String owner, Command command, Class<R> type) {
         Waiter<R> waiter = new Waiter<>(type);
-        keeper.guard().run(after -> keeper.send(owner, command, keeper.requestDeadline(), waiter, after));
+        keeper.lock().run(deferred -> keeper.send(owner, command, keeper.requestDeadline(), waiter, deferred));
         return waiter.result;
     }
 
     /** A command that names a lease: in the session of that lease, or refused as the servers would. */
-    <R extends Result> CompletableFuture<R> commandUnder(LeaseId lease, String owner, Command command, Class<R> type) {
+    public <R extends Result> CompletableFuture<R> commandUnder(
+            LeaseId lease, String owner, Command command, Class<R> type) {
         Waiter<R> waiter = new Waiter<>(type);
-        keeper.guard().run(after -> {
-            ClientSession session = keeper.session(after);
+        keeper.lock().run(deferred -> {
+            ClientSession session = keeper.session(deferred);
             if (session.id == lease.session()) {
-                keeper.sendIn(session, owner, command, keeper.requestDeadline(), waiter, after);
+                keeper.sendIn(session, owner, command, keeper.requestDeadline(), waiter, deferred);
             } else {
                 waiter.failed(
                         new WhatnotException(
                                 ErrorCode.STALE_TOKEN,
                                 Outcome.NOT_APPLIED,
-                                "lease " + lease + " is of a session that is over; this client is in session "
-                                        + session.id + " now"),
-                        after);
+                                "lease " + lease + " does not belong to this client's session " + session.id
+                                        + ": it belongs to another client, or its session has ended"),
+                        deferred);
             }
         });
         return waiter.result;
     }
 
-    <R extends Result> CompletableFuture<R> read(Query query, Consistency consistency, Class<R> type) {
+    public <R extends Result> CompletableFuture<R> read(Query query, Consistency consistency, Class<R> type) {
         V1.Read.Builder read = V1.Read.newBuilder();
         switch (consistency) {
             case LINEARIZABLE -> read.setConsistency(V1.Consistency.CONSISTENCY_LINEARIZABLE);
@@ -88,9 +95,9 @@ final class Requests {
         QueryCodec.put(read, query);
         Waiter<R> waiter = new Waiter<>(type);
         V1.Read message = read.build();
-        keeper.guard()
-                .run(after ->
-                        keeper.sender().submit(new PendingCall(message, keeper.requestDeadline(), waiter), after));
+        keeper.lock()
+                .run(deferred ->
+                        keeper.sender().submit(new PendingCall(message, keeper.requestDeadline(), waiter), deferred));
         return waiter.result;
     }
 
@@ -123,14 +130,15 @@ final class Requests {
         }
 
         @Override
-        public void answered(Answered answer, Afterwards after) {
+        public void answered(Answered answer, DeferredActions deferred) {
             saw(answer.result());
             if (type.isInstance(answer.result())) {
-                after.then(() -> result.complete(type.cast(answer.result())));
+                deferred.add(() -> result.complete(type.cast(answer.result())));
             } else if (answer.result() instanceof Refused refused) {
-                after.then(() -> result.completeExceptionally(Errors.of(refused)));
+                long session = keeper.sessionId();
+                deferred.add(() -> result.completeExceptionally(Errors.of(refused, session)));
             } else {
-                after.then(() -> result.completeExceptionally(new WhatnotException(
+                deferred.add(() -> result.completeExceptionally(new WhatnotException(
                         ErrorCode.INTERNAL,
                         Outcome.UNKNOWN,
                         "the node gave an unexpected answer of the type "
@@ -139,8 +147,8 @@ final class Requests {
         }
 
         @Override
-        public void failed(WhatnotException why, Afterwards after) {
-            after.then(() -> result.completeExceptionally(why));
+        public void failed(WhatnotException why, DeferredActions deferred) {
+            deferred.add(() -> result.completeExceptionally(why));
         }
     }
 }

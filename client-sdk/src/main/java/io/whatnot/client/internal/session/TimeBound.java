@@ -1,4 +1,4 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.session;
 
 import io.whatnot.core.model.Revision;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Each epoch has pairs of its own, for in each the cluster time may begin anew: a deadline of an epoch that is over
  * keeps the last bound it had there.
  */
-final class TimeBound {
+public final class TimeBound {
     /** Epochs are as rare as losses of all memory; what is older than so many of them is surely over. */
     private static final int EPOCHS_MAX = 4;
 
@@ -26,16 +26,16 @@ final class TimeBound {
      * @param millis the cluster time
      * @param epoch the epoch whose it is
      */
-    record Deadline(long millis, long epoch) {
+    public record Deadline(long millis, long epoch) {
         /** Never by itself. */
-        static final Deadline NONE = new Deadline(0, 0);
+        public static final Deadline NONE = new Deadline(0, 0);
 
-        boolean isNone() {
+        public boolean isNone() {
             return millis == 0;
         }
 
         /** A deadline only moves on, but in a new epoch it is what it is there. */
-        Deadline orLater(long newMillis, long newEpoch) {
+        public Deadline orLater(long newMillis, long newEpoch) {
             boolean later = newEpoch > epoch || (newEpoch == epoch && newMillis > millis);
             return later ? new Deadline(newMillis, newEpoch) : this;
         }
@@ -52,7 +52,7 @@ final class TimeBound {
     }
 
     /** Takes in a pair; cluster time 0 proves nothing. Guarded. */
-    void note(long sentNanos, long timeMillis, long revision) {
+    public void note(long sentNanos, long timeMillis, long revision) {
         if (timeMillis == 0) {
             return;
         }
@@ -82,7 +82,7 @@ final class TimeBound {
      * <p>Where its epoch has no pair yet an earlier one's serves, for a new epoch can only have set the clock back. A
      * later one's would not.
      */
-    long notReachedBefore(Deadline deadline) {
+    public long notReachedBefore(Deadline deadline) {
         List<Pair> pairs = best;
         for (Pair pair : pairs) {
             if (pair.epoch <= deadline.epoch) {

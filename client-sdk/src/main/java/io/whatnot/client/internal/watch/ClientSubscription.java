@@ -1,11 +1,11 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.watch;
 
 import io.whatnot.client.Outcome;
 import io.whatnot.client.WatchListener;
 import io.whatnot.client.WatchSubscription;
 import io.whatnot.client.WhatnotException;
-import io.whatnot.client.internal.Guard.Afterwards;
-import io.whatnot.core.engine.SerialExecutor;
+import io.whatnot.client.internal.ClientFuture;
+import io.whatnot.client.internal.ClientLock.DeferredActions;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.ReadableDuration;
@@ -21,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A watch that goes on over reconnects. Whole revisions are handed to its own serial executor, and credit for more is
@@ -31,23 +30,24 @@ final class ClientSubscription implements WatchSubscription {
     /** How many bytes may be on their way to the listener. */
     static final long CREDIT_BYTES = 1 << 20;
 
-    private static final Logger LOG = LoggerFactory.getLogger(ClientSubscription.class);
-
+    private final Logger log;
     final WatchSpec spec;
     private final WatchStream watches;
     private final WatchListener listener;
     private final Executor callbacks;
-    /** The same, one task at a time: its listener. */
-    private final SerialExecutor executor;
+    /** Calls the listener. */
+    private final Executor executor;
 
     private final CompletableFuture<Revision> started = new CompletableFuture<>();
     private volatile long delivered;
     private volatile boolean closed;
+    /** Bytes that the listener has dealt with, and that are not reported yet. Only calls of the listener use it. */
+    private long dealtWith;
 
     // Guarded.
     @Nullable
-    WatchLine line;
-    /** Its number on its line. */
+    WatchConnection connection;
+    /** Its number on its connection. */
     long id;
     /** Everything up to this revision has been handed to the executor; 0 before anything was heard. */
     long cursor;
@@ -61,22 +61,36 @@ final class ClientSubscription implements WatchSubscription {
     final Set<String> forgetful = new HashSet<>();
 
     private long lostAfter;
-    /** Whether the cluster had no revision yet when it started. */
-    private boolean startedAtNothing;
+    /** Whether a node has said where it starts. That may be revision 0, in a new cluster. */
+    private boolean hasStart;
 
     private List<ElementView> state = new ArrayList<>();
     private List<WatchEvent> revision = new ArrayList<>();
     private long bytes;
+    /** What may be given once that much was dealt with; below 0 after a revision that was larger than all credit. */
     private long creditOwed;
     /** Bytes that were handed to the executor, and that the listener has not dealt with. */
     private long outstanding;
 
-    ClientSubscription(WatchStream watches, WatchSpec spec, WatchListener listener, Executor callbacks) {
+    /**
+     * A watch that is nowhere yet.
+     *
+     * @param callbacks where futures are completed
+     * @param calls where the listener is called, one call at a time
+     */
+    ClientSubscription(
+            Logger log,
+            WatchStream watches,
+            WatchSpec spec,
+            WatchListener listener,
+            Executor callbacks,
+            Executor calls) {
+        this.log = log;
         this.watches = watches;
         this.spec = spec;
         this.listener = listener;
         this.callbacks = callbacks;
-        this.executor = new SerialExecutor(callbacks);
+        this.executor = calls;
         this.wantsState = spec.initialState();
         this.cursor = spec.after();
     }
@@ -87,7 +101,7 @@ final class ClientSubscription implements WatchSubscription {
      * @param seen the newest revision that the client has seen
      */
     V1.StartWatch startMessage(long seen) {
-        if (!wantsState && startedAtNothing && cursor == 0) {
+        if (!wantsState && hasStart && cursor == 0) {
             resync(); // no message says "after revision 0": it would say "after whatever is there by now"
         }
         taken = false;
@@ -115,13 +129,13 @@ final class ClientSubscription implements WatchSubscription {
 
     // ---- what is heard
 
-    void started(V1.Started message, Afterwards after) {
+    void started(V1.Started message, DeferredActions deferred) {
         taken = true;
         if (!wantsState) {
             cursor = Math.max(cursor, message.getAfter());
             long at = cursor;
-            startedAtNothing = at == 0;
-            after.then(() -> executor.execute(() -> {
+            hasStart = true;
+            deferred.add(() -> executor.execute(() -> {
                 reached(at);
                 started.complete(new Revision(at));
             }));
@@ -133,7 +147,7 @@ final class ClientSubscription implements WatchSubscription {
         return resyncing && revision < lostAfter;
     }
 
-    void state(Revision at, List<ElementView> part, long size, boolean last, Afterwards after) {
+    void state(Revision at, List<ElementView> part, long size, boolean last, DeferredActions deferred) {
         if (!wantsState) {
             throw new IllegalArgumentException("a state that nobody asked for");
         }
@@ -141,7 +155,7 @@ final class ClientSubscription implements WatchSubscription {
         bytes += size;
         if (!last) {
             // The state is gathered here whatever it takes, so credit for its parts is given at once.
-            after.then(() -> watches.credit(this, size));
+            deferred.add(() -> watches.credit(this, size));
             bytes -= size;
             return;
         }
@@ -151,43 +165,49 @@ final class ClientSubscription implements WatchSubscription {
         boolean resynced = resyncing;
         resyncing = false;
         wantsState = false;
+        hasStart = true;
         cursor = at.value();
-        hand(at, after, () -> {
+        hand(at, deferred, () -> {
             if (resynced) {
-                listener.resynced(before, at);
+                tell(() -> listener.resynced(before, at));
             }
-            listener.initialState(at, whole);
+            tell(() -> listener.initialState(at, whole));
             started.complete(at);
         });
     }
 
-    void events(Revision at, List<WatchEvent> part, long size, boolean last, Afterwards after) {
+    void events(Revision at, List<WatchEvent> part, long size, boolean last, DeferredActions deferred) {
         if (wantsState) {
             throw new IllegalArgumentException("events before the state that they follow");
         }
-        revision.addAll(part);
         bytes += size;
         if (!last) {
+            revision.addAll(part);
             return;
         }
-        List<WatchEvent> whole = revision;
-        revision = new ArrayList<>();
+        List<WatchEvent> whole = part; // shared with other watches, for most revisions come in one frame
+        if (!revision.isEmpty()) {
+            revision.addAll(part);
+            whole = revision;
+            revision = new ArrayList<>();
+        }
+        List<WatchEvent> all = whole;
         if (at.value() <= cursor) { // heard before, from another node
             long again = bytes;
             bytes = 0;
-            after.then(() -> watches.credit(this, again));
+            deferred.add(() -> watches.credit(this, again));
             return;
         }
         cursor = at.value();
         forgetful.clear();
-        hand(at, after, () -> listener.events(at, whole));
+        hand(at, deferred, () -> tell(() -> listener.events(at, all)));
     }
 
-    void progress(long revision, Afterwards after) {
+    void progress(long revision, DeferredActions deferred) {
         if (taken && !wantsState && revision > cursor) {
             cursor = revision;
             forgetful.clear();
-            after.then(() -> executor.execute(() -> reached(revision)));
+            deferred.add(() -> executor.execute(() -> reached(revision)));
         }
     }
 
@@ -201,27 +221,29 @@ final class ClientSubscription implements WatchSubscription {
         }
     }
 
-    void end(WhatnotException why, Afterwards after) {
-        after.then(() -> executor.execute(() -> {
+    void end(WhatnotException why, DeferredActions deferred) {
+        deferred.add(() -> executor.execute(() -> {
             started.completeExceptionally(why);
-            if (!closed) {
-                tell(() -> listener.ended(why));
-            }
+            tell(() -> listener.ended(why));
             closed = true;
         }));
     }
 
     /** Has the listener told, and then gives credit for as much again. */
-    private void hand(Revision at, Afterwards after, Runnable telling) {
+    private void hand(Revision at, DeferredActions deferred, Runnable telling) {
         long size = bytes;
         bytes = 0;
         outstanding += size;
-        after.then(() -> executor.execute(() -> {
+        deferred.add(() -> executor.execute(() -> {
             if (!closed) { // what has not been told must not count as told: the next watch may go on from there
-                tell(telling);
+                telling.run();
                 delivered = Math.max(delivered, at.value());
             }
-            watches.dealtWith(this, size);
+            dealtWith += size;
+            if (dealtWith >= CREDIT_BYTES / 4) { // small amounts are saved up
+                watches.dealtWith(this, dealtWith);
+                dealtWith = 0;
+            }
         }));
     }
 
@@ -229,22 +251,26 @@ final class ClientSubscription implements WatchSubscription {
     private void reached(long revision) {
         if (!closed) {
             delivered = Math.max(delivered, revision);
+            tell(() -> listener.progress(new Revision(revision)));
         }
     }
 
     private void tell(Runnable telling) {
+        if (closed) { // perhaps by the call before
+            return;
+        }
         try {
             telling.run();
         } catch (Throwable e) { // whatever it is, the watch goes on
-            LOG.error("the listener of a watch of {} in {} failed", spec.path(), spec.namespace(), e);
+            log.error("the listener of a watch of {} in {} failed", spec.path(), spec.namespace(), e);
         }
     }
 
-    /** How much credit to give now, after so much more was dealt with; small amounts are saved up. */
+    /** How much credit to give now, after so much more was dealt with. */
     long creditDue(long size) {
         outstanding -= size;
         creditOwed += size;
-        if (creditOwed < CREDIT_BYTES / 4) {
+        if (creditOwed <= 0) {
             return 0;
         }
         long due = creditOwed;
@@ -273,10 +299,15 @@ final class ClientSubscription implements WatchSubscription {
                 new WhatnotException(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, "the watch was closed"));
     }
 
-    /** The client is closed: nobody is called any more. */
-    void over(WhatnotException why, Afterwards after) {
+    /** The client is closed: the application's listeners are not called any more. */
+    void over(WhatnotException why, DeferredActions deferred) {
         closed = true;
-        after.then(() -> started.completeExceptionally(why));
+        deferred.add(() -> {
+            started.completeExceptionally(why);
+            if (listener instanceof ClosableListener waiting) {
+                waiting.clientClosed(why);
+            }
+        });
     }
 
     boolean isClosed() {

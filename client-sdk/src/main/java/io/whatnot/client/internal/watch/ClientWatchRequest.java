@@ -1,5 +1,6 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.watch;
 
+import io.whatnot.client.EventMultiplexer;
 import io.whatnot.client.WatchListener;
 import io.whatnot.client.WatchRequest;
 import io.whatnot.client.WatchSubscription;
@@ -8,14 +9,15 @@ import io.whatnot.core.model.Change;
 import io.whatnot.core.model.Revision;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /** A watch that some client may start. */
-final class ClientWatchRequest implements WatchRequest {
+public final class ClientWatchRequest implements WatchRequest {
     private final WatchStream watches;
     private final WatchSpec spec;
 
-    ClientWatchRequest(WatchStream watches, String namespace, AbsolutePath path) {
+    public ClientWatchRequest(WatchStream watches, String namespace, AbsolutePath path) {
         this(watches, new WatchSpec(namespace, path, false, Set.of(), false, 0, false));
     }
 
@@ -54,7 +56,7 @@ final class ClientWatchRequest implements WatchRequest {
     private WatchRequest with(
             boolean recursive, Set<Change> changes, boolean initialState, long after, boolean previousValues) {
         if (initialState && after != 0) {
-            throw new IllegalArgumentException("a watch begins with the initial state or after a revision, not both");
+            throw new IllegalArgumentException("a watch starts with the initial state or after a revision, not both");
         }
         return new ClientWatchRequest(
                 watches,
@@ -63,6 +65,12 @@ final class ClientWatchRequest implements WatchRequest {
 
     @Override
     public WatchSubscription start(WatchListener listener) {
-        return watches.start(spec, listener);
+        return watches.start(spec, Objects.requireNonNull(listener, "listener must not be null"));
+    }
+
+    @Override
+    public EventMultiplexer multiplex() {
+        WatchRequest withState = initialState();
+        return watches.multiplex(with(spec.recursive(), spec.changes(), false, 0, spec.previousValues()), withState);
     }
 }

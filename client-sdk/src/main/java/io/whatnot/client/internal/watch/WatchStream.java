@@ -1,10 +1,18 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.watch;
 
+import io.whatnot.client.EventMultiplexer;
 import io.whatnot.client.Outcome;
 import io.whatnot.client.WatchListener;
+import io.whatnot.client.WatchRequest;
 import io.whatnot.client.WatchSubscription;
 import io.whatnot.client.WhatnotException;
-import io.whatnot.client.internal.Guard.Afterwards;
+import io.whatnot.client.internal.ClientLock;
+import io.whatnot.client.internal.ClientLock.DeferredActions;
+import io.whatnot.client.internal.ClientManager;
+import io.whatnot.client.internal.ClientOptions;
+import io.whatnot.client.internal.Errors;
+import io.whatnot.client.internal.ListenerExecutor;
+import io.whatnot.client.internal.connection.ClusterView;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result.Refused;
@@ -18,6 +26,7 @@ import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.core.wire.Wire;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,15 +38,12 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps watches going: each is at some node, and goes on at another, after the last revision it was handed, when that
  * one is lost or no longer remembers. When no node does, it starts again from what is there, and its listener is told.
  */
-final class WatchStream {
-    private static final Logger LOG = LoggerFactory.getLogger(WatchStream.class);
-
+public final class WatchStream {
     private static final long SWEEP_MILLIS = 500;
     /** A node tells its progress twice a second. */
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -45,16 +51,18 @@ final class WatchStream {
     private static final long PAUSE_MILLIS_MIN = 50;
     private static final long PAUSE_MILLIS_MAX = 1_000;
 
-    private final Guard guard;
+    private final Logger log;
+    private final ClientLock lock;
     private final Wire wire;
     private final ClusterView view;
     private final Scheduler scheduler;
     private final ClientOptions options;
-    private final Executor listeners;
+    private final Executor callbacks;
+    private final ListenerExecutor listeners;
     private final LongSupplier newestSeen;
 
     private final Set<ClientSubscription> subscriptions = new LinkedHashSet<>();
-    private final Map<String, WatchLine> lines = new LinkedHashMap<>();
+    private final Map<String, WatchConnection> connections = new LinkedHashMap<>();
     private @Nullable String preferred;
     private long lastId;
     private int failures;
@@ -66,72 +74,86 @@ final class WatchStream {
      *
      * @param newestSeen the newest revision that the client has seen or made
      */
-    WatchStream(
-            Guard guard,
+    public WatchStream(
+            ClientLock lock,
             Wire wire,
             ClusterView view,
             Scheduler scheduler,
             ClientOptions options,
-            Executor listeners,
+            Executor callbacks,
             LongSupplier newestSeen) {
-        this.guard = guard;
+        this.log = options.logger(WatchStream.class);
+        this.lock = lock;
         this.wire = wire;
         this.view = view;
         this.scheduler = scheduler;
         this.options = options;
-        this.listeners = listeners;
+        this.callbacks = callbacks;
+        this.listeners = new ListenerExecutor(options.logger(ListenerExecutor.class), callbacks);
         this.newestSeen = newestSeen;
     }
 
     // ---- from users
 
     WatchSubscription start(WatchSpec spec, WatchListener listener) {
-        ClientSubscription subscription = new ClientSubscription(this, spec, listener, listeners);
-        guard.run(after -> {
+        ClientSubscription subscription = new ClientSubscription(
+                options.logger(ClientSubscription.class), this, spec, listener, callbacks, listeners.forListener());
+        lock.run(deferred -> {
             if (closed) {
                 subscription.over(
-                        new WhatnotException(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, ClientManager.CLOSED), after);
+                        new WhatnotException(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, ClientManager.CLOSED),
+                        deferred);
                 return;
             }
             subscriptions.add(subscription);
             subscription.startsWithin(options.requestMillis(), scheduler, view.endpoints());
-            place(subscription, after);
+            place(subscription, deferred);
         });
         return subscription;
     }
 
+    /** One watch for many subscribers; the requests are the same without the state and with it. */
+    EventMultiplexer multiplex(WatchRequest request, WatchRequest withState) {
+        return new MultiplexedWatch(
+                options.logger(MultiplexedWatch.class),
+                request,
+                withState,
+                callbacks,
+                task -> scheduler.schedule(PAUSE_MILLIS_MIN, task));
+    }
+
     void stop(ClientSubscription subscription) {
-        guard.run(after -> {
+        lock.run(deferred -> {
             subscriptions.remove(subscription);
-            leave(subscription, true, after);
+            leave(subscription, true, deferred);
         });
     }
 
     /** The listener has dealt with that many bytes. */
     void dealtWith(ClientSubscription subscription, long bytes) {
-        guard.run(after -> give(subscription, subscription.creditDue(bytes), after));
+        lock.run(deferred -> give(subscription, subscription.creditDue(bytes), deferred));
     }
 
     /** More may be sent at once. */
     void credit(ClientSubscription subscription, long bytes) {
-        guard.run(after -> give(subscription, bytes, after));
+        lock.run(deferred -> give(subscription, bytes, deferred));
     }
 
-    private static void give(ClientSubscription subscription, long bytes, Afterwards after) {
-        WatchLine line = subscription.line;
-        if (line != null && bytes > 0) {
+    private static void give(ClientSubscription subscription, long bytes, DeferredActions deferred) {
+        WatchConnection connection = subscription.connection;
+        if (connection != null && bytes > 0) {
             V1.WatchCall call = V1.WatchCall.newBuilder()
                     .setWatch(subscription.id)
                     .setCredit(bytes)
                     .build();
-            after.then(() -> line.send(call));
+            deferred.add(() -> connection.send(call));
         }
     }
 
     // ---- places
 
     /** Finds the subscription a node and starts it there. */
-    private void place(ClientSubscription subscription, Afterwards after) {
+    private void place(ClientSubscription subscription, DeferredActions deferred) {
         long now = scheduler.nanoTime();
         if (preferred == null || view.isAvoided(preferred, now) || view.isLagging(preferred, now)) {
             preferred = view.forWatches(now);
@@ -144,19 +166,19 @@ final class WatchStream {
                 endpoint = preferred;
             }
         }
-        WatchLine line = lines.get(endpoint);
-        if (line == null) {
-            line = connect(endpoint, after);
+        WatchConnection connection = connections.get(endpoint);
+        if (connection == null) {
+            connection = connect(endpoint, deferred);
         }
-        subscription.line = line;
+        subscription.connection = connection;
         subscription.id = ++lastId;
-        line.subscriptions.put(subscription.id, subscription);
+        connection.subscriptions.put(subscription.id, subscription);
         V1.WatchCall start = V1.WatchCall.newBuilder()
                 .setWatch(subscription.id)
                 .setStart(subscription.startMessage(newestSeen.getAsLong()))
                 .build();
-        WatchLine to = line;
-        after.then(() -> to.send(start));
+        WatchConnection to = connection;
+        deferred.add(() -> to.send(start));
     }
 
     /** A node that is not known to have forgotten what the subscription needs; one that lags if there is no other. */
@@ -170,46 +192,46 @@ final class WatchStream {
     private void placeLater(List<ClientSubscription> displaced, long millis) {
         scheduler.schedule(
                 millis,
-                () -> guard.run(after -> displaced.stream()
-                        .filter(subscription -> subscriptions.contains(subscription) && subscription.line == null)
-                        .forEach(subscription -> place(subscription, after))));
+                () -> lock.run(deferred -> displaced.stream()
+                        .filter(subscription -> subscriptions.contains(subscription) && subscription.connection == null)
+                        .forEach(subscription -> place(subscription, deferred))));
     }
 
-    private void leave(ClientSubscription subscription, boolean tell, Afterwards after) {
-        WatchLine line = subscription.line;
-        subscription.line = null;
-        if (line == null || !line.subscriptions.remove(subscription.id, subscription)) {
+    private void leave(ClientSubscription subscription, boolean tell, DeferredActions deferred) {
+        WatchConnection connection = subscription.connection;
+        subscription.connection = null;
+        if (connection == null || !connection.subscriptions.remove(subscription.id, subscription)) {
             return;
         }
-        if (line.subscriptions.isEmpty()) {
-            line.over = true;
-            lines.remove(line.endpoint, line);
-            after.then(line::close);
+        if (connection.subscriptions.isEmpty()) {
+            connection.over = true;
+            connections.remove(connection.endpoint, connection);
+            deferred.add(connection::close);
         } else if (tell) {
             V1.WatchCall stop = V1.WatchCall.newBuilder()
                     .setWatch(subscription.id)
                     .setStop(V1.StopWatch.getDefaultInstance())
                     .build();
-            after.then(() -> line.send(stop));
+            deferred.add(() -> connection.send(stop));
         }
     }
 
-    private WatchLine connect(String endpoint, Afterwards after) {
-        WatchLine line = new WatchLine(this, endpoint, scheduler.nanoTime());
-        lines.put(endpoint, line);
+    private WatchConnection connect(String endpoint, DeferredActions deferred) {
+        WatchConnection connection = new WatchConnection(this, endpoint, scheduler.nanoTime());
+        connections.put(endpoint, connection);
         V1.Hello hello = V1.Hello.newBuilder()
                 .setClient(options.name())
                 .setCluster(options.cluster())
                 .build();
-        after.then(() -> line.start(wire, hello));
+        deferred.add(() -> connection.start(wire, hello));
         sweepLater();
-        return line;
+        return connection;
     }
 
     // ---- what comes back
 
-    void received(WatchLine from, V1.WatchReply reply) {
-        guard.run(after -> {
+    void received(WatchConnection from, V1.WatchReply reply) {
+        lock.run(deferred -> {
             if (from.over) {
                 return;
             }
@@ -220,50 +242,51 @@ final class WatchStream {
                 view.answered(from.endpoint);
             }
             try {
-                read(from, reply, after);
+                read(from, reply, deferred);
             } catch (IllegalArgumentException e) {
-                LOG.error("this version of the client can't read what {} sent", from.endpoint, e);
-                lose(from, "unreadable: " + e.getMessage(), after);
+                log.error("this version of the client can't read what {} sent", from.endpoint, e);
+                lose(from, "unreadable: " + e.getMessage(), deferred);
             }
         });
     }
 
-    private void read(WatchLine from, V1.WatchReply reply, Afterwards after) {
+    private void read(WatchConnection from, V1.WatchReply reply, DeferredActions deferred) {
         switch (reply.getKindCase()) {
             case STARTED -> {
                 ClientSubscription subscription =
                         from.subscriptions.get(reply.getStarted().getWatch());
                 if (subscription != null) {
-                    subscription.started(reply.getStarted(), after);
+                    subscription.started(reply.getStarted(), deferred);
                 }
             }
-            case STATE -> state(from, reply.getState(), after);
-            case EVENTS -> events(from, reply.getEvents(), after);
+            case STATE -> state(from, reply.getState(), deferred);
+            case EVENTS -> events(from, reply.getEvents(), deferred);
             case PROGRESS -> {
                 if (options.followLeader()) {
                     view.membersAre(reply.getProgress().getMembersList());
                 }
+                Set<Long> behind = Set.copyOf(reply.getProgress().getBehindList());
                 from.subscriptions.forEach((id, subscription) -> {
-                    if (!reply.getProgress().getBehindList().contains(id)) {
-                        subscription.progress(reply.getProgress().getRevision(), after);
+                    if (!behind.contains(id)) {
+                        subscription.progress(reply.getProgress().getRevision(), deferred);
                     }
                 });
-                leaveIfItLags(from, reply.getProgress().getRevision(), after);
+                leaveIfItLags(from, reply.getProgress().getRevision(), deferred);
             }
-            case ENDED -> ended(from, reply.getEnded(), after);
+            case ENDED -> ended(from, reply.getEnded(), deferred);
             case KIND_NOT_SET -> {
                 // something that only newer versions know
             }
         }
     }
 
-    private void state(WatchLine from, V1.State message, Afterwards after) {
+    private void state(WatchConnection from, V1.State message, DeferredActions deferred) {
         ClientSubscription subscription = from.subscriptions.get(message.getWatch());
         if (subscription == null) {
             return;
         }
         if (subscription.isBehind(message.getRevision())) {
-            leave(subscription, true, after);
+            leave(subscription, true, deferred);
             placeLater(List.of(subscription), PAUSE_MILLIS_MAX);
             return;
         }
@@ -273,10 +296,10 @@ final class WatchStream {
             elements.add(CommonCodec.decode(element));
             bytes += element.getSerializedSize();
         }
-        subscription.state(new Revision(message.getRevision()), elements, bytes, message.getLast(), after);
+        subscription.state(new Revision(message.getRevision()), elements, bytes, message.getLast(), deferred);
     }
 
-    private static void events(WatchLine from, V1.Events message, Afterwards after) {
+    private static void events(WatchConnection from, V1.Events message, DeferredActions deferred) {
         Revision revision = new Revision(message.getRevision());
         List<WatchEvent> events = null;
         long bytes = 0;
@@ -286,30 +309,31 @@ final class WatchStream {
                 continue;
             }
             if (events == null) { // the same for all: a frame is about one namespace
-                events = new ArrayList<>(message.getEventsCount());
+                List<WatchEvent> decoded = new ArrayList<>(message.getEventsCount());
                 for (V1.Event event : message.getEventsList()) {
-                    events.add(EventCodec.decode(subscription.spec.namespace(), revision, event));
+                    decoded.add(EventCodec.decode(subscription.spec.namespace(), revision, event));
                     bytes += event.getSerializedSize();
                 }
+                events = Collections.unmodifiableList(decoded);
             }
-            subscription.events(revision, events, bytes, message.getLast(), after);
+            subscription.events(revision, events, bytes, message.getLast(), deferred);
         }
     }
 
-    private void ended(WatchLine from, V1.Ended message, Afterwards after) {
+    private void ended(WatchConnection from, V1.Ended message, DeferredActions deferred) {
         ClientSubscription subscription = from.subscriptions.get(message.getWatch());
         if (subscription == null) {
             return;
         }
-        leave(subscription, false, after);
+        leave(subscription, false, deferred);
         Refused why = ResultCodec.decode(message.getRefused());
         if (why.code() == ErrorCode.COMPACTED) {
-            LOG.info(
-                    "{} has no history after revision {} any more; trying another node",
+            log.info(
+                    "{} no longer has the events after revision {}; trying another node",
                     from.endpoint,
                     subscription.cursor);
             subscription.forgetful.add(from.endpoint);
-            place(subscription, after);
+            place(subscription, deferred);
         } else if (why.code() == ErrorCode.VIEW_EXPIRED || why.code().isRetryable()) {
             if (why.code() == ErrorCode.UNAVAILABLE) {
                 view.failed(from.endpoint, scheduler.nanoTime()); // it is not as new as the client; another may be
@@ -317,12 +341,12 @@ final class WatchStream {
             placeLater(List.of(subscription), PAUSE_MILLIS_MIN);
         } else {
             subscriptions.remove(subscription);
-            subscription.end(Errors.of(why), after);
+            subscription.end(Errors.of(why), deferred);
         }
     }
 
     /** A node tells its progress twice a second: one that lags is left by all watches that some other node may serve. */
-    private void leaveIfItLags(WatchLine from, long revision, Afterwards after) {
+    private void leaveIfItLags(WatchConnection from, long revision, DeferredActions deferred) {
         long now = scheduler.nanoTime();
         if (!view.lagsAt(from.endpoint, revision, now)) {
             return;
@@ -330,80 +354,77 @@ final class WatchStream {
         List<String> others = view.good(now);
         for (ClientSubscription subscription : List.copyOf(from.subscriptions.values())) {
             if (!subscription.forgetful.containsAll(others)) {
-                LOG.info("{} is more than a second behind the leader; moving a watch to another node", from.endpoint);
-                leave(subscription, true, after);
-                place(subscription, after);
+                log.info("{} is more than a second behind the leader; moving a watch to another node", from.endpoint);
+                leave(subscription, true, deferred);
+                place(subscription, deferred);
             }
         }
     }
 
-    void closed(WatchLine gone, StreamFailure why) {
-        guard.run(after -> {
+    void closed(WatchConnection gone, StreamFailure why) {
+        lock.run(deferred -> {
             if (gone.over) {
                 return;
             }
-            if (why.kind() == StreamFailure.Kind.REFUSED) {
-                WhatnotException refusal = new WhatnotException(
-                        ErrorCode.UNAVAILABLE,
-                        Outcome.NOT_APPLIED,
-                        gone.endpoint + " refuses this client: " + why.message());
+            WhatnotException refusal = Errors.ofEnd(gone.endpoint, why, Outcome.NOT_APPLIED);
+            if (refusal != null) {
                 for (ClientSubscription subscription : List.copyOf(gone.subscriptions.values())) {
                     subscriptions.remove(subscription);
-                    subscription.end(refusal, after);
+                    subscription.end(refusal, deferred);
                 }
                 gone.subscriptions.clear();
             }
-            lose(gone, why.message(), after);
+            lose(gone, why.message(), deferred);
         });
     }
 
     /** The node is lost; its watches go on elsewhere. */
-    private void lose(WatchLine gone, String why, Afterwards after) {
-        LOG.debug("lost {}: {}", gone.endpoint, why);
+    private void lose(WatchConnection gone, String why, DeferredActions deferred) {
+        log.debug("lost {}: {}", gone.endpoint, why);
         gone.over = true;
-        lines.remove(gone.endpoint, gone);
+        connections.remove(gone.endpoint, gone);
         view.failed(gone.endpoint, scheduler.nanoTime());
-        after.then(gone::close);
+        deferred.add(gone::close);
         List<ClientSubscription> displaced = List.copyOf(gone.subscriptions.values());
-        displaced.forEach(subscription -> subscription.line = null);
+        displaced.forEach(subscription -> subscription.connection = null);
         gone.subscriptions.clear();
         long pause = failures == 0 ? 1 : Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(failures, 5));
         failures++;
         if (!displaced.isEmpty() && !closed) {
-            after.then(() -> placeLater(displaced, pause));
+            deferred.add(() -> placeLater(displaced, pause));
         }
     }
 
     private void sweepLater() {
         if (!sweeping && !closed) {
             sweeping = true;
-            scheduler.schedule(SWEEP_MILLIS, () -> guard.run(this::sweep));
+            scheduler.schedule(SWEEP_MILLIS, () -> lock.run(this::sweep));
         }
     }
 
-    private void sweep(Afterwards after) {
+    private void sweep(DeferredActions deferred) {
         sweeping = false;
         long now = scheduler.nanoTime();
-        for (WatchLine line : List.copyOf(lines.values())) {
-            if (now - line.heardNanos > SILENT_NANOS) {
-                lose(line, "no answer", after);
+        for (WatchConnection connection : List.copyOf(connections.values())) {
+            if (now - connection.heardNanos > SILENT_NANOS) {
+                lose(connection, "no answer", deferred);
             }
         }
-        if (!lines.isEmpty()) {
+        if (!connections.isEmpty()) {
             sweepLater();
         }
     }
 
     /** Ends all watches. */
-    void close(Afterwards after) {
+    public void close(DeferredActions deferred) {
         closed = true;
-        for (WatchLine line : List.copyOf(lines.values())) {
-            line.over = true;
-            after.then(line::close);
+        for (WatchConnection connection : List.copyOf(connections.values())) {
+            connection.over = true;
+            deferred.add(connection::close);
         }
-        lines.clear();
+        connections.clear();
         WhatnotException why = new WhatnotException(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, ClientManager.CLOSED);
-        subscriptions.forEach(subscription -> subscription.over(why, after));
+        subscriptions.forEach(subscription -> subscription.over(why, deferred));
         subscriptions.clear();
     }
 }

@@ -53,7 +53,7 @@ public final class InProcessWire implements Wire {
     @Override
     public CompletableFuture<V1.StatusReply> status(String endpoint) {
         return engine == null
-                ? CompletableFuture.failedFuture(new IllegalStateException("nobody is there"))
+                ? CompletableFuture.failedFuture(new IllegalStateException("there is no node"))
                 : CompletableFuture.completedFuture(engine.status().build());
     }
 

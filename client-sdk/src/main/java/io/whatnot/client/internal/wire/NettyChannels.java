@@ -1,25 +1,78 @@
 package io.whatnot.client.internal.wire;
 
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NegotiationType;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.internal.ThreadExecutorMap;
 import io.whatnot.core.wire.Endpoints;
+import io.whatnot.core.wire.GrpcWire;
+import io.whatnot.core.wire.TlsFiles;
+import io.whatnot.core.wire.Tokens;
+import io.whatnot.core.wire.Wire;
+import java.io.IOException;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
-/** Channels to nodes. */
-public final class NettyChannels {
+/** The channels of one client to the nodes. */
+public final class NettyChannels implements AutoCloseable {
     private static final int FRAME_BYTES_MAX = 16 << 20;
 
-    private NettyChannels() {}
+    private final @Nullable TlsFiles files;
+    private final ChannelCredentials credentials;
+    private final EventLoopGroup loops;
+
+    /**
+     * None yet.
+     *
+     * @param files for TLS, closed with the channels; null for plain text
+     * @throws IllegalArgumentException if the files can't be read any more
+     */
+    public NettyChannels(@Nullable TlsFiles files) {
+        this.files = files;
+        try {
+            this.credentials = files == null ? InsecureChannelCredentials.create() : files.toHosts();
+        } catch (IOException e) {
+            throw new IllegalArgumentException("TLS can't be used: " + e.getMessage(), e);
+        }
+        this.loops = SharedEventLoops.OF_PROCESS.acquire();
+    }
+
+    /**
+     * A wire over these channels. Close it before them.
+     *
+     * @param tokens to show with each call; null for none
+     */
+    public Wire wire(@Nullable Tokens tokens) {
+        return new GrpcWire(this::open, NettyChannels::callingLoop, tokens);
+    }
 
     /** A channel to {@code host:port} that calls back on its event loop.
      *
      * @throws IllegalArgumentException if that is no endpoint */
-    public static ManagedChannel open(String endpoint) {
-        return NettyChannelBuilder.forTarget(Endpoints.target(endpoint))
-                .negotiationType(NegotiationType.PLAINTEXT)
+    private ManagedChannel open(String endpoint) {
+        return NettyChannelBuilder.forTarget(Endpoints.target(endpoint), credentials)
+                .eventLoopGroup(loops)
+                .channelType(NioSocketChannel.class)
                 .maxInboundMessageSize(FRAME_BYTES_MAX)
                 .flowControlWindow(4 << 20)
                 .directExecutor()
                 .build();
+    }
+
+    /** The event loop that the current thread belongs to; null if it belongs to none. */
+    public static @Nullable Executor callingLoop() {
+        return ThreadExecutorMap.currentExecutor();
+    }
+
+    /** Releases the event loops and the files; to be called once. */
+    @Override
+    public void close() {
+        SharedEventLoops.OF_PROCESS.release();
+        if (files != null) {
+            files.close();
+        }
     }
 }

@@ -1,9 +1,10 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.client.ReadableMessagesTest;
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.AccessCommand;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Command;
@@ -11,9 +12,11 @@ import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.NamespaceCommand;
+import io.whatnot.core.model.Permission;
 import io.whatnot.core.model.PoolCommand;
 import io.whatnot.core.model.PruneCommand;
 import io.whatnot.core.model.Query;
+import io.whatnot.core.model.Right;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.model.SessionCommand;
@@ -59,7 +62,14 @@ final class RequestTextTest {
             new AdminCommand.ChangeSettings(List.of(new AdminCommand.Setting("sessionsMax", 1))),
             new AdminCommand.SwitchDeadlockBreak("shop", true),
             new AdminCommand.RaiseLevel(4),
-            new AdminCommand.ChangeMembers(AdminCommand.MemberAction.ADD, "n4", ""));
+            new AdminCommand.ChangeMembers(AdminCommand.MemberAction.ADD, "n4", ""),
+            new AccessCommand.AddPermission("reader", Permission.EVERYTHING),
+            new AccessCommand.RemovePermission("reader", Permission.EVERYTHING),
+            new AccessCommand.RemoveRole("reader"),
+            new AccessCommand.GrantRole("ada", "reader"),
+            new AccessCommand.RevokeRole("ada", "reader"),
+            new AccessCommand.SetPassword("ada", null),
+            new AccessCommand.RemoveUser("ada"));
 
     private static final List<Query> QUERIES = List.of(
             new Query.Get("shop", A),
@@ -68,9 +78,15 @@ final class RequestTextTest {
             new Query.Namespaces(),
             new Query.Locks("shop", A, Scope.PREFIX, 10),
             new Query.Pool("shop", A, 10),
+            new Query.Sessions(0, 10),
+            new Query.Pools("shop", null, 10),
             new Query.SessionTrace(7, 0, 10),
             new Query.PrunePolicies("shop", null, 10),
-            new Query.Settings());
+            new Query.Settings(),
+            new Query.WhoAmI(),
+            new Query.Users("", 10),
+            new Query.Roles("", 10),
+            new Query.Explain("", Right.READ, "shop", A, false));
 
     @Test
     void everyRequestOfAClientHasATextOfItsOwnThatNamesNoLibrary() {

@@ -1,4 +1,4 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

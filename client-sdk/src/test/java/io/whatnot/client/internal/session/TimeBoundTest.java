@@ -1,8 +1,8 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whatnot.client.internal.TimeBound.Deadline;
+import io.whatnot.client.internal.session.TimeBound.Deadline;
 import io.whatnot.core.model.Revision;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

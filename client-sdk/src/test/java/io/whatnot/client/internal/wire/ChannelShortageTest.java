@@ -76,16 +76,18 @@ final class ChannelShortageTest {
                 .build()
                 .start();
         AtomicBoolean noThreads = new AtomicBoolean(true);
-        GrpcWire wire = new GrpcWire(endpoint -> NettyChannelBuilder.forTarget("dns:///" + endpoint)
-                .usePlaintext()
-                .directExecutor()
-                .offloadExecutor(task -> {
-                    if (noThreads.get()) {
-                        throw new OutOfMemoryError("unable to create native thread, the test pretends");
-                    }
-                    new Thread(task, "test-resolver").start();
-                })
-                .build());
+        GrpcWire wire = new GrpcWire(
+                endpoint -> NettyChannelBuilder.forTarget("dns:///" + endpoint)
+                        .usePlaintext()
+                        .directExecutor()
+                        .offloadExecutor(task -> {
+                            if (noThreads.get()) {
+                                throw new OutOfMemoryError("unable to create native thread, the test pretends");
+                            }
+                            new Thread(task, "test-resolver").start();
+                        })
+                        .build(),
+                NettyChannels::callingLoop);
         try {
             String endpoint = "localhost:" + server.getPort();
             assertThat(isAnswered(wire, endpoint)).isFalse();

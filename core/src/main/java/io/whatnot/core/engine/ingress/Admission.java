@@ -1,5 +1,6 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.ingress;
 
+import io.whatnot.core.engine.Answer;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Request;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Counts are this node's, and forgotten when it leads anew: a new leader begins with full buckets.
  */
-final class Admission {
+public final class Admission {
     private static final long IN_FLIGHT_AGAIN_MILLIS = 50;
 
     private final Scheduler scheduler;
@@ -36,7 +37,7 @@ final class Admission {
     /** How many requests of a session are under way, of those that have any while there is a limit. */
     private final Map<Long, Integer> inFlight = new ConcurrentHashMap<>();
 
-    Admission(Scheduler scheduler) {
+    public Admission(Scheduler scheduler) {
         this.scheduler = scheduler;
     }
 
@@ -45,15 +46,15 @@ final class Admission {
      *
      * @param now the term that this node leads in
      * @param state as it is here
-     * @param makesRoom whether it is never refused
+     * @param isPriority whether the request is never refused, because it frees resources or keeps a session alive
      * @param sink who is told if it is refused
      * @param then what is done if it is not; its answer goes to who is handed over
      */
     void admit(
-            long now, State state, Request request, boolean makesRoom, Answer.Sink sink, Consumer<Answer.Sink> then) {
+            long now, State state, Request request, boolean isPriority, Answer.Sink sink, Consumer<Answer.Sink> then) {
         Rates limits = state.settings().rates();
         Session session = state.sessions().get(request.session());
-        if (makesRoom || session == null || limits.equals(Rates.NONE)) {
+        if (isPriority || session == null || limits.equals(Rates.NONE)) {
             then.accept(sink);
             return;
         }

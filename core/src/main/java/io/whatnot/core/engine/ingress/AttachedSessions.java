@@ -1,4 +1,4 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.ingress;
 
 import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;

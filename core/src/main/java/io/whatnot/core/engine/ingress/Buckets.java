@@ -1,4 +1,4 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.ingress;
 
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -1,7 +1,13 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.ingress;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.whatnot.core.engine.Answer;
+import io.whatnot.core.engine.Counters;
 import io.whatnot.core.engine.Counters.Counter;
+import io.whatnot.core.engine.Greeting;
+import io.whatnot.core.engine.leader.DecodedRequest;
+import io.whatnot.core.engine.read.CatchUp;
+import io.whatnot.core.engine.read.Reader;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Query;
@@ -9,6 +15,7 @@ import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.SessionCommand;
+import io.whatnot.core.model.Tracing;
 import io.whatnot.core.protocol.CommonCodec;
 import io.whatnot.core.protocol.QueryCodec;
 import io.whatnot.core.protocol.v1.V1;
@@ -17,16 +24,18 @@ import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.Outcomes;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.session.Session;
+import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
-import io.whatnot.core.wire.Origin;
 import io.whatnot.core.wire.Outbox;
+import io.whatnot.core.wire.Peer;
 import io.whatnot.core.wire.StreamFailure;
+import io.whatnot.core.wire.UnreadBytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Whatever a client sends, it is answered, refused with a code, or cut off, and nobody else notices.
  */
-final class ControlHub {
+public final class ControlHub {
     /** The most calls of a connection that may be without an answer, besides as many that make room. */
     static final int IN_FLIGHT_MAX = 10_000;
 
@@ -59,7 +68,8 @@ final class ControlHub {
     private final Reader reader;
     private final CatchUp catchUp;
     private final Counters counters;
-    private final Executor replies;
+    private final Scheduler scheduler;
+    private final UnreadBytes unread;
     /** In the order they came, so that whatever is told to all of them is told in the same order each time. */
     private final Map<Long, Connection> connections = new ConcurrentSkipListMap<>();
 
@@ -68,43 +78,56 @@ final class ControlHub {
     private final Map<Long, Connection> attached = new ConcurrentHashMap<>();
 
     private volatile V1.Leader leader = V1.Leader.getDefaultInstance();
+    private volatile Tracing tracing = Tracing.NONE;
 
-    ControlHub(
+    /** The thread that applies an entry now; null between entries. */
+    private volatile @Nullable Thread applying;
+    /** Those for which that thread has replies. */
+    private final List<Connection> repliesHeld = new ArrayList<>();
+
+    public ControlHub(
             String clusterName,
             NamespaceStateMachine machine,
             RequestHandler handler,
             Reader reader,
             CatchUp catchUp,
             Counters counters,
-            Executor replies) {
+            Scheduler scheduler,
+            UnreadBytes unread) {
+        this.scheduler = scheduler;
+        this.unread = unread;
         this.clusterName = clusterName;
         this.machine = machine;
         this.handler = handler;
         this.reader = reader;
         this.catchUp = catchUp;
         this.counters = counters;
-        this.replies = replies;
+    }
+
+    /** Has requests traced whose clients ask for it. */
+    public void trace(Tracing to) {
+        tracing = to;
     }
 
     /** A client has opened a control stream. */
-    FrameListener<V1.ControlFrame> open(FrameStream<V1.ControlReply> stream, Origin origin) {
-        Connection connection = new Connection(stream, origin);
+    public FrameListener<V1.ControlFrame> open(FrameStream<V1.ControlReply> stream, Peer peer) {
+        Connection connection = new Connection(stream, peer);
         connections.put(connection.number, connection);
         return connection;
     }
 
     /** How many control streams are open. */
-    int connectionCount() {
+    public int connectionCount() {
         return connections.size();
     }
 
     /** Tells all clients where the leader is now. */
-    synchronized void leaderIs(V1.Leader now) {
+    public synchronized void leaderIs(V1.Leader now) {
         tell(now.toBuilder().addAllMembers(leader.getMembersList()).build());
     }
 
     /** Tells all clients where the members are now, so that they find them when those they know are gone. */
-    synchronized void membersAre(List<String> endpoints) {
+    public synchronized void membersAre(List<String> endpoints) {
         tell(leader.toBuilder().clearMembers().addAllMembers(endpoints).build());
     }
 
@@ -113,12 +136,30 @@ final class ControlHub {
         connections.values().forEach(connection -> connection.send(new Reply.OfLeader(now)));
     }
 
-    V1.Leader leader() {
+    public V1.Leader leader() {
         return leader;
     }
 
+    /**
+     * From now on replies of the calling thread, which applies an entry, wait for {@link #sendReplies}: so each connection
+     * gets those of an entry in as few frames as they fit into, and its event loop is woken once.
+     */
+    public void holdReplies() {
+        applying = Thread.currentThread();
+    }
+
+    /** Has the replies sent that the calling thread made since {@link #holdReplies}. */
+    public void sendReplies() {
+        applying = null;
+        for (Connection connection : repliesHeld) {
+            connection.isHeld = false;
+            connection.outbox.send();
+        }
+        repliesHeld.clear();
+    }
+
     /** An entry was applied: tells those concerned what has become of what waited. */
-    void applied(Applied applied) {
+    public void applied(Applied applied) {
         for (Applied.Push push : applied.pushes()) {
             push(push);
             if (push.id().sequence() == 0) {
@@ -138,33 +179,31 @@ final class ControlHub {
      * The state was replaced by a snapshot's, so nobody here has seen what became of what waited: everything that is
      * known of the sessions attached here is told again.
      */
-    void restored(State state) {
+    public void restored(State state) {
         for (Long session : attached.keySet()) {
             Outcomes.of(state, session).forEach(this::push);
         }
     }
 
     /** One stream. */
-    private final class Connection implements FrameListener<V1.ControlFrame> {
+    private final class Connection implements FrameListener<V1.ControlFrame>, UnreadBytes.Client {
         private final long number = lastConnection.incrementAndGet();
         private final FrameStream<V1.ControlReply> stream;
-        private final Origin origin;
+        private final Peer peer;
         private final Outbox<Reply, V1.ControlReply> outbox;
         private final AtomicInteger inFlight = new AtomicInteger();
         private final AttachedSessions sessions = new AttachedSessions(machine);
         private V1.@Nullable Hello hello;
         private final AtomicBoolean cutOff = new AtomicBoolean();
         private volatile boolean over;
+        /** Whether it is among those that have replies held; for the thread that applies alone. */
+        private boolean isHeld;
 
-        Connection(FrameStream<V1.ControlReply> stream, Origin origin) {
-            this.origin = origin;
+        Connection(FrameStream<V1.ControlReply> stream, Peer peer) {
+            this.peer = peer;
             this.stream = stream;
             this.outbox = new Outbox<>(
-                    stream,
-                    items -> Reply.frame(machine.state().revision(), items),
-                    Reply::bytes,
-                    FRAME_REPLIES_MAX,
-                    replies);
+                    stream, items -> Reply.frame(machine.state().revision(), items), Reply::bytes, FRAME_REPLIES_MAX);
         }
 
         @Override
@@ -173,14 +212,41 @@ final class ControlHub {
                 return;
             }
             if (hello == null) {
-                if (!Greeting.accept(frame.hasHello(), frame.getHello(), clusterName, stream, counters)) {
+                if (!Greeting.accept(frame.hasHello(), frame.getHello(), clusterName, stream, counters)
+                        || !mayForward(frame.getHello())) {
                     closed(StreamFailure.CLOSED);
                     return;
                 }
                 hello = frame.getHello();
                 send(new Reply.OfLeader(leader));
             }
-            frame.getCallsList().forEach(this::call);
+            StreamFailure expiry = Greeting.expiry(peer, scheduler, machine.state());
+            if (expiry != null) {
+                stream.fail(expiry);
+                closed(expiry);
+                return;
+            }
+            handler.gather(() -> {
+                for (V1.Call call : frame.getCallsList()) {
+                    if (over) { // perhaps cut off because of the calls before
+                        break;
+                    }
+                    call(call);
+                }
+            });
+        }
+
+        /** Who passes on the requests of others says whose they are, and is believed: with access control only nodes are. */
+        private boolean mayForward(V1.Hello hello) {
+            if (!hello.getForwards() || peer.isNode() || !handler.hasAccessControl()) {
+                return true;
+            }
+            counters.count(Counter.CONNECTIONS_REFUSED);
+            stream.fail(
+                    new StreamFailure(
+                            StreamFailure.Kind.REFUSED,
+                            "only nodes of the cluster may forward the requests of other clients, and this client has no certificate of a node"));
+            return false;
         }
 
         private boolean forwards() {
@@ -189,10 +255,22 @@ final class ControlHub {
 
         private void call(V1.Call call) {
             counters.count(Counter.REQUESTS_RECEIVED);
+            Tracing.Span span = call.getTrace().isEmpty()
+                    ? Tracing.Span.NONE
+                    : tracing.receive(call.hasRead() ? "read" : "request", call.getTrace());
             Answer.Sink sink = new Answer.Sink() {
                 @Override
                 public void answer(Answer answer) {
+                    span.end(
+                            answer.result() instanceof Refused refused
+                                    ? refused.code().name()
+                                    : "");
                     answered(call, answer);
+                }
+
+                @Override
+                public String trace() {
+                    return span.context();
                 }
 
                 @Override
@@ -214,8 +292,11 @@ final class ControlHub {
                             attach(call.getId(), call.getAttach(), sink);
                         }
                     }
-                    case KIND_NOT_SET ->
-                        throw new IllegalArgumentException("the call is of no kind that is known here");
+                    case KIND_NOT_SET -> {
+                        counters.count(Counter.MALFORMED_CALLS);
+                        sink.answer(Answer.refusedBeforeTheLog(
+                                ErrorCode.INVALID_ARGUMENT, "the call is of no kind that is known here"));
+                    }
                 }
             } catch (IllegalArgumentException broken) {
                 counters.count(Counter.MALFORMED_CALLS);
@@ -223,14 +304,14 @@ final class ControlHub {
             } catch (InvalidProtocolBufferException garbage) {
                 counters.count(Counter.MALFORMED_CALLS);
                 sink.answer(Answer.refusedBeforeTheLog(
-                        ErrorCode.INVALID_ARGUMENT, "the request's bytes are no message: " + garbage.getMessage()));
+                        ErrorCode.INVALID_ARGUMENT, "the request's bytes are not a message: " + garbage.getMessage()));
             }
         }
 
         /** Whether another call may be under way; refuses it if not. What makes room has as much room again to itself. */
-        private boolean hasRoomFor(int before, boolean makesRoom, Answer.Sink sink) {
+        private boolean hasRoomFor(int before, boolean isPriority, Answer.Sink sink) {
             int limit = forwards() ? LeaderLink.PENDING_MAX : IN_FLIGHT_MAX;
-            if (before < (makesRoom ? 2 * limit : limit)) {
+            if (before < (isPriority ? 2 * limit : limit)) {
                 return true;
             }
             sink.answer(Answer.tryLater("the connection has " + before + " calls without an answer", 50));
@@ -246,8 +327,8 @@ final class ControlHub {
             send(call.getKindCase() == V1.Call.KindCase.READ ? reply.encoded() : reply);
         }
 
-        private void request(RequestHandler.Decoded decoded, int before, Answer.Sink sink) {
-            if (!hasRoomFor(before, decoded.makesRoom(), sink)) {
+        private void request(DecodedRequest decoded, int before, Answer.Sink sink) {
+            if (!hasRoomFor(before, decoded.isPriority(), sink)) {
                 return;
             }
             Request request = decoded.request();
@@ -255,7 +336,7 @@ final class ControlHub {
                 sink.answer(unattached(request.session()));
                 return;
             }
-            Runnable handle = () -> handler.handle(decoded, origin, forwards(), attaching(request.command(), sink));
+            Runnable handle = () -> handler.handle(decoded, peer, forwards(), attaching(request.command(), sink));
             if (request.session() <= machine.state().revision()) {
                 handle.run();
             } else {
@@ -305,15 +386,15 @@ final class ControlHub {
             }
             Query query = QueryCodec.decode(read);
             switch (read.getConsistency()) {
-                case CONSISTENCY_LINEARIZABLE -> reader.linearizable(query, sink);
+                case CONSISTENCY_LINEARIZABLE -> reader.linearizable(query, peer.user(), sink);
                 case CONSISTENCY_SESSION -> {
                     if (read.getMinRevision() < 0) {
                         throw new IllegalArgumentException("no revision is as large as min_revision "
                                 + Long.toUnsignedString(read.getMinRevision()) + "; the largest is " + Long.MAX_VALUE);
                     }
-                    reader.session(read.getMinRevision(), query, sink);
+                    reader.session(read.getMinRevision(), query, peer.user(), sink);
                 }
-                case CONSISTENCY_NODE -> reader.node(query, sink);
+                case CONSISTENCY_NODE -> reader.node(query, peer.user(), sink);
                 case UNRECOGNIZED -> throw new IllegalArgumentException("unknown consistency");
             }
         }
@@ -337,10 +418,15 @@ final class ControlHub {
             } else if (!session.secret().equals(CommonCodec.decode(attach.getSecret()))) {
                 sink.answer(Answer.refusedBeforeTheLog(
                         ErrorCode.UNAUTHENTICATED, "that is not the secret of session " + session.id()));
+            } else if (state.access().isOn()
+                    && !forwards()
+                    && !session.actor().user().equals(peer.user())) {
+                sink.answer(Answer.refusedBeforeTheLog(
+                        ErrorCode.PERMISSION_DENIED, "session " + session.id() + " belongs to another user"));
             } else if (!forwards() && sessions.size() >= ATTACHED_MAX && sessions.countAlive() >= ATTACHED_MAX) {
                 sink.answer(Answer.refusedBeforeTheLog(
                         ErrorCode.RESOURCE_EXHAUSTED,
-                        "the connection is attached to " + ATTACHED_MAX + " sessions, as many as may"));
+                        "the connection is attached to " + ATTACHED_MAX + " sessions, which is the limit"));
             } else {
                 attached(session.id());
                 inFlight.decrementAndGet();
@@ -371,12 +457,32 @@ final class ControlHub {
             if (over) {
                 return;
             }
-            outbox.add(reply);
-            if (outbox.bytes() > UNREAD_BYTES_MAX && !stream.isReady() && cutOff.compareAndSet(false, true)) {
-                counters.count(Counter.CONNECTIONS_CUT_OFF);
-                stream.fail(new StreamFailure(
+            outbox.queue(reply);
+            if (Thread.currentThread() != applying) {
+                outbox.send();
+            } else if (!isHeld) {
+                isHeld = true;
+                repliesHeld.add(this);
+            }
+            if (outbox.bytes() > UNREAD_BYTES_MAX && !stream.isReady()) {
+                cutOff(new StreamFailure(
                         StreamFailure.Kind.TOO_SLOW,
                         "the client has left more than " + UNREAD_BYTES_MAX + " bytes of answers unread"));
+            } else {
+                unread.sentTo(this);
+            }
+        }
+
+        @Override
+        public long unreadBytes() {
+            return outbox.unreadBytes();
+        }
+
+        @Override
+        public void cutOff(StreamFailure why) {
+            if (cutOff.compareAndSet(false, true)) {
+                counters.count(Counter.CONNECTIONS_CUT_OFF);
+                stream.fail(why);
                 closed(StreamFailure.CLOSED);
             }
         }
@@ -390,6 +496,7 @@ final class ControlHub {
         public void closed(StreamFailure why) {
             over = true;
             outbox.close();
+            unread.forget(this);
             connections.remove(number);
             sessions.all().forEach(session -> attached.remove(session, this));
         }

@@ -1,6 +1,8 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.ingress;
 
 import com.google.protobuf.ByteString;
+import io.whatnot.core.engine.Answer;
+import io.whatnot.core.engine.Counters;
 import io.whatnot.core.engine.Counters.Counter;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * to the sessions of its own clients with their secrets, which it knows from the state. So the leader needs to trust
  * nobody, and there is no second protocol.
  */
-final class LeaderLink {
+public final class LeaderLink {
     private static final String NO_TIME = "the session is of an epoch that has not begun on this node yet";
 
     /** The most requests that may be under way to the leader, besides as many that make room. */
@@ -42,7 +44,7 @@ final class LeaderLink {
     private @Nullable String leader;
     private @Nullable Line line;
 
-    LeaderLink(String clusterName, NamespaceStateMachine machine, Wire wire, Counters counters) {
+    public LeaderLink(String clusterName, NamespaceStateMachine machine, Wire wire, Counters counters) {
         this.clusterName = clusterName;
         this.machine = machine;
         this.wire = wire;
@@ -50,7 +52,7 @@ final class LeaderLink {
     }
 
     /** The leader is there, as far as this node knows; null if it knows none or is it itself. */
-    void leaderIs(@Nullable String endpoint) {
+    public void leaderIs(@Nullable String endpoint) {
         Line old;
         synchronized (this) {
             if (endpoint != null && endpoint.equals(leader)) {
@@ -66,13 +68,14 @@ final class LeaderLink {
     }
 
     /** Passes a request on, and its answer back. */
-    void forward(long session, ByteString request, boolean makesRoom, Answer.Sink sink) {
+    void forward(long session, ByteString request, boolean isPriority, Answer.Sink sink) {
         Line to = line();
         if (to == null) {
-            sink.answer(Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, "this node knows no leader; try another"));
+            sink.answer(
+                    Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, "this node knows no leader; try another node"));
         } else {
             counters.count(Counter.REQUESTS_FORWARDED);
-            to.forward(session, request, makesRoom, sink);
+            to.forward(session, request, isPriority, sink);
         }
     }
 
@@ -112,8 +115,8 @@ final class LeaderLink {
             return V1.ControlFrame.newBuilder().addAllCalls(calls).build();
         }
 
-        void forward(long session, ByteString request, boolean makesRoom, Answer.Sink sink) {
-            if (pending.size() >= (makesRoom ? 2 * PENDING_MAX : PENDING_MAX)) {
+        void forward(long session, ByteString request, boolean isPriority, Answer.Sink sink) {
+            if (pending.size() >= (isPriority ? 2 * PENDING_MAX : PENDING_MAX)) {
                 sink.answer(Answer.tryLater("this node has " + PENDING_MAX + " requests under way to the leader", 50));
                 return;
             }
@@ -129,7 +132,7 @@ final class LeaderLink {
             }
             long id = lastCall.incrementAndGet();
             pending.put(id, new Pending(session, sink));
-            send(V1.Call.newBuilder().setId(id).setRequest(request));
+            send(V1.Call.newBuilder().setId(id).setRequest(request).setTrace(sink.trace()));
             if (ended) {
                 failAll("the way to the leader has broken");
             }

@@ -1,5 +1,6 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.ingress;
 
+import io.whatnot.core.engine.Answer;
 import io.whatnot.core.protocol.ResultCodec;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.Applied;

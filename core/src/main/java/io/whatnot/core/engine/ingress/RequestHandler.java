@@ -1,13 +1,21 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.ingress;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.whatnot.core.engine.AccessGate;
+import io.whatnot.core.engine.Answer;
+import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.engine.leader.ClusterTicker;
+import io.whatnot.core.engine.leader.DecodedRequest;
+import io.whatnot.core.engine.leader.FeatureLevelCoordinator;
+import io.whatnot.core.engine.leader.LeaderActivation;
+import io.whatnot.core.engine.leader.MemoryLimit;
+import io.whatnot.core.engine.leader.Proposer;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
-import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
@@ -15,67 +23,55 @@ import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.model.UnsupportedException;
 import io.whatnot.core.protocol.RequestCodec;
+import io.whatnot.core.state.AccessRules;
 import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
 import io.whatnot.core.wire.Origin;
+import io.whatnot.core.wire.Peer;
 import java.util.List;
 
 /**
  * What becomes of a request: it is refused, passed on to the leader, or, on the leader, let in and proposed for the log.
  */
-final class RequestHandler {
+public final class RequestHandler {
     /** A change of members that can't be made now is worth another try after so long. */
     private static final long MEMBERS_AGAIN_MILLIS = 500;
 
     private final int levelMax;
     private final NamespaceStateMachine machine;
     private final Proposer proposer;
-    private final LeaderDuties duties;
+    private final ClusterTicker ticker;
     private final Admission admission;
     private final MemoryLimit memory;
-    private final Leadership leadership;
-    private final Levels levels;
+    private final LeaderActivation activation;
+    private final FeatureLevelCoordinator levelCoordinator;
+    private final AccessGate accessGate;
     private final ReplicatedLog log;
     private final LeaderLink link;
 
-    RequestHandler(
+    public RequestHandler(
             int levelMax,
             NamespaceStateMachine machine,
             Proposer proposer,
-            LeaderDuties duties,
+            ClusterTicker ticker,
             Admission admission,
             MemoryLimit memory,
-            Leadership leadership,
-            Levels levels,
+            LeaderActivation activation,
+            FeatureLevelCoordinator levelCoordinator,
+            AccessGate accessGate,
             ReplicatedLog log,
             LeaderLink link) {
         this.levelMax = levelMax;
         this.machine = machine;
         this.proposer = proposer;
-        this.duties = duties;
+        this.ticker = ticker;
         this.admission = admission;
         this.memory = memory;
-        this.leadership = leadership;
-        this.levels = levels;
+        this.activation = activation;
+        this.levelCoordinator = levelCoordinator;
+        this.accessGate = accessGate;
         this.log = log;
         this.link = link;
-    }
-
-    /**
-     * A request as it came, and read.
-     *
-     * @param bytes as it is passed on, and put into the log
-     */
-    record Decoded(ByteString bytes, Request request) {
-        /** Whether it makes room: such a request is never refused for want of room, and goes first. */
-        boolean makesRoom() {
-            Command command = request.command();
-            return command instanceof SessionCommand.Heartbeat
-                    || command instanceof SessionCommand.Reclaim
-                    || command instanceof SessionCommand.Close
-                    || command instanceof LeaseCommand.Release
-                    || command instanceof LeaseCommand.Cancel;
-        }
     }
 
     /**
@@ -85,14 +81,19 @@ final class RequestHandler {
      * @throws IllegalArgumentException if it breaks a rule of the model
      * @throws UnsupportedException if older software of this node could not read it; it doesn't take it either
      */
-    Decoded decode(ByteString bytes) throws InvalidProtocolBufferException {
+    DecodedRequest decode(ByteString bytes) throws InvalidProtocolBufferException {
         Request request = RequestCodec.decodeNew(bytes);
-        int needed = FeatureLevel.neededBy(request.command());
+        int needed = request.command().minLevel();
         if (needed > levelMax) {
             throw new UnsupportedException("the request needs feature level " + needed
                     + ", and the software of this node supports levels up to " + levelMax);
         }
-        return new Decoded(bytes, request);
+        return new DecodedRequest(bytes, request);
+    }
+
+    /** Handles several requests that came together, so that they can share an entry of the log. */
+    void gather(Runnable requests) {
+        proposer.gather(requests);
     }
 
     /**
@@ -100,45 +101,76 @@ final class RequestHandler {
      *
      * @param forwarded whether another node says that it passes it on
      */
-    void handle(Decoded decoded, Origin origin, boolean forwarded, Answer.Sink sink) {
+    void handle(DecodedRequest asSent, Peer peer, boolean forwarded, Answer.Sink sink) {
+        DecodedRequest decoded = withUser(asSent, peer, forwarded);
         Command command = decoded.request().command();
         if (command instanceof ClusterCommand) {
             sink.answer(Answer.refusedBeforeTheLog(
-                    ErrorCode.PERMISSION_DENIED,
-                    "that is for the leader to put into the log, and taken from no connection"));
-        } else if (command instanceof AdminCommand && !mayAdminister(origin, forwarded)) {
-            sink.answer(Answer.refusedBeforeTheLog(
-                    ErrorCode.PERMISSION_DENIED,
-                    "administration is taken only from the machine of a node, by loopback: send it from there,"
-                            + " to that node"));
-        } else if (duties.term() != 0) {
-            leadership.note(State.roundedUpTtl(ttlMillis(command)), () -> propose(decoded, sink));
+                    ErrorCode.PERMISSION_DENIED, "only the leader itself may propose this command"));
+        } else if (command instanceof AdminCommand && !mayAdminister(peer.origin(), forwarded)) {
+            sink.answer(
+                    Answer.refusedBeforeTheLog(
+                            ErrorCode.PERMISSION_DENIED,
+                            "administration commands are accepted only from the machine of a node, by loopback: run them there"));
+        } else if (ticker.term() != 0) {
+            activation.note(State.roundedUpTtl(command.heldForMillis()), () -> propose(decoded, sink));
         } else if (forwarded) {
-            sink.answer(Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, "this node does not lead any more"));
+            sink.answer(Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, "this node is no longer the leader"));
         } else {
-            link.forward(decoded.request().session(), decoded.bytes(), decoded.makesRoom(), sink);
+            link.forward(decoded.request().session(), decoded.bytes(), decoded.isPriority(), sink);
         }
+    }
+
+    /** Whether the cluster has access control, or is to have it. */
+    boolean hasAccessControl() {
+        return accessGate.memory() != null || machine.state().access().isOn();
+    }
+
+    /**
+     * A session belongs to the user that its client has shown to be. The node that the client is connected to writes that into the
+     * request, whatever the client has put there; the leader believes other nodes. Below the level that knows users it leaves it out.
+     */
+    private DecodedRequest withUser(DecodedRequest decoded, Peer peer, boolean forwarded) {
+        Request request = decoded.request();
+        if (!(request.command() instanceof SessionCommand session) || session.needsSession()) {
+            return decoded;
+        }
+        String shown = forwarded && peer.isNode() ? session.user() : peer.user();
+        boolean isForLog = ticker.term() != 0;
+        String user = isForLog && machine.state().level() < FeatureLevel.ACCESS ? "" : shown;
+        if (user.equals(session.user())) {
+            return decoded;
+        }
+        Request changed = new Request(0, 0, request.mark(), request.ended(), request.owner(), session.of(user));
+        return new DecodedRequest(RequestCodec.encode(changed), changed);
     }
 
     /**
      * Who is on a node's machine may administer. A follower that passes on what it was sent has made sure of that, and is
-     * believed by the address it comes from: to say that one forwards, anybody can.
+     * believed by the address it comes from: to say that one forwards, anybody can. With access control the rights of the user
+     * decide, and nothing else.
      */
-    private static boolean mayAdminister(Origin origin, boolean forwarded) {
-        return origin == Origin.HERE || (origin == Origin.NODE && forwarded);
+    private boolean mayAdminister(Origin origin, boolean forwarded) {
+        return machine.state().access().isOn() || origin == Origin.HERE || (origin == Origin.NODE && forwarded);
     }
 
     /** As the leader. What needs a higher level than the cluster has must not even be read by older nodes. */
-    private void propose(Decoded decoded, Answer.Sink sink) {
+    private void propose(DecodedRequest decoded, Answer.Sink sink) {
         Request request = decoded.request();
         Command command = request.command();
         Refused above = machine.state().refuseAbove(command);
-        if (above != null) {
+        if (accessGate.isClosed(machine.state())) {
+            sink.answer(Answer.accessAwaited());
+        } else if (above != null) {
             sink.answer(new Answer(above, 0, true));
         } else if (command instanceof AdminCommand.RaiseLevel raise) {
-            levels.ifSupported(
-                    raise.level(), () -> proposer.submit(request.session(), decoded.bytes(), false, sink), sink);
+            levelCoordinator.ifSupported(raise.level(), () -> proposer.submit(decoded, false, sink), sink);
         } else if (command instanceof AdminCommand.ChangeMembers change) {
+            Refused denied = AccessRules.refuseUnlessAdministrator(machine.state(), request.session());
+            if (denied != null) {
+                sink.answer(new Answer(denied, 0, true));
+                return;
+            }
             log.changeMembers(forLog(change), outcome -> sink.answer(answerOf(outcome)));
         } else {
             Refused full = memory.refuse(command, machine.state());
@@ -154,14 +186,14 @@ final class RequestHandler {
      * Refuses a request before the log. If an earlier copy of it is on its way through the log, that decides: so something
      * of the same session goes behind it first.
      */
-    private void refuseUnlessDone(Decoded decoded, Refused refusal, Answer.Sink sink) {
+    private void refuseUnlessDone(DecodedRequest decoded, Refused refusal, Answer.Sink sink) {
         Request request = decoded.request();
-        if (request.command().isOfNoSession()) {
+        if (!request.command().needsSession()) {
             sink.answer(new Answer(refusal, 0, true));
             return;
         }
         Request behind = new Request(request.session(), 0, 0, List.of(), "", new SessionCommand.Heartbeat());
-        proposer.submit(request.session(), RequestCodec.encode(behind), false, answer -> {
+        proposer.submit(new DecodedRequest(RequestCodec.encode(behind), behind), false, answer -> {
             if (answer.result() instanceof Refused) {
                 sink.answer(answer);
             } else if (Admission.isAnswered(machine.state(), request)) {
@@ -172,15 +204,15 @@ final class RequestHandler {
         });
     }
 
-    private void admit(Decoded decoded, Answer.Sink sink) {
+    private void admit(DecodedRequest decoded, Answer.Sink sink) {
         Request request = decoded.request();
         admission.admit(
-                duties.term(),
+                ticker.term(),
                 machine.state(),
                 request,
-                decoded.makesRoom(),
+                decoded.isPriority(),
                 sink,
-                counted -> proposer.submit(request.session(), decoded.bytes(), decoded.makesRoom(), counted));
+                counted -> proposer.submit(decoded, decoded.isPriority(), counted));
     }
 
     private static ReplicatedLog.MemberChange forLog(AdminCommand.ChangeMembers change) {
@@ -204,24 +236,5 @@ final class RequestHandler {
             case NOT_NOW -> Answer.tryLater(problem, MEMBERS_AGAIN_MILLIS);
             case UNKNOWN -> new Answer(new Refused(ErrorCode.TIMEOUT, problem), 0, false);
         };
-    }
-
-    /** For how long something may be held because of it, as far as that is not known before; 0 if nothing is. */
-    private static long ttlMillis(Command command) {
-        if (command instanceof SessionCommand.Open open) {
-            return open.ttlMillis();
-        }
-        if (command instanceof LeaseCommand.Acquire acquire) {
-            return acquire.ttlMillis();
-        }
-        if (command instanceof LeaseCommand.Renew renew) {
-            return renew.ttlMillis();
-        }
-        if (command instanceof SessionCommand.Reclaim reclaim) {
-            return reclaim.held().stream()
-                    .mapToLong(held -> held.lease().ttlMillis())
-                    .reduce(reclaim.ttlMillis(), Math::max);
-        }
-        return 0;
     }
 }

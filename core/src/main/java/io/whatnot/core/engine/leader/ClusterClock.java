@@ -1,4 +1,4 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.leader;
 
 import io.whatnot.core.time.Scheduler;
 import java.util.concurrent.TimeUnit;
@@ -9,11 +9,11 @@ import java.util.concurrent.TimeUnit;
  * the rest is discarded for ever. So cluster time never goes back, never runs faster than real time, stands still while
  * there is no leader, and a leader that was paused does not expire everybody whose heartbeats wait in its sockets.
  *
- * <p>It has to be sampled at least every {@link #SAMPLE_MILLIS}, by {@link LeaderDuties}.
+ * <p>{@link ClusterTicker} samples it every {@link #sampleMillis}. That is a quarter of the election timeout, so time in which
+ * the node runs never counts as a gap, and an idle leader sleeps most of the time.
  */
-final class ClusterClock {
-    /** How often it is sampled at least. */
-    static final long SAMPLE_MILLIS = 50;
+public final class ClusterClock {
+    private static final int SAMPLES_IN_ELECTION_TIMEOUT = 4;
 
     private final Scheduler scheduler;
     private final long gapNanosMax;
@@ -21,9 +21,14 @@ final class ClusterClock {
     private long timeMillis;
     private long sampledNanos;
 
-    ClusterClock(Scheduler scheduler, long electionTimeoutMillis) {
+    public ClusterClock(Scheduler scheduler, long electionTimeoutMillis) {
         this.scheduler = scheduler;
         this.gapNanosMax = TimeUnit.MILLISECONDS.toNanos(electionTimeoutMillis);
+    }
+
+    /** The longest time between two samples while the node is not stalled. */
+    long sampleMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(gapNanosMax) / SAMPLES_IN_ELECTION_TIMEOUT;
     }
 
     synchronized void start(long timeMillis) {
@@ -37,7 +42,7 @@ final class ClusterClock {
     }
 
     /** Cluster time now, in milliseconds; 0, which proves nothing, on a node that does not lead. */
-    synchronized long now() {
+    public synchronized long now() {
         if (!running) {
             return 0;
         }

@@ -1,4 +1,4 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.leader;
 
 import java.util.ArrayDeque;
 import java.util.HashMap;

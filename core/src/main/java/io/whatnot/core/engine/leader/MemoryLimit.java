@@ -1,5 +1,6 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.leader;
 
+import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.engine.ReplicatedLog.Memory;
 import io.whatnot.core.engine.ReplicatedLog.NodeLevel;
 import io.whatnot.core.model.Command;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Elements and values are refused first. Sessions, locks and all else that adds are refused only when a heap is nearly
  * full, so that a cluster that somebody has filled with values still serves. What frees memory is never refused.
  */
-final class MemoryLimit {
+public final class MemoryLimit {
     /** How often the leader asks the other nodes. */
     static final long ASK_MILLIS = 1_000;
 
@@ -34,7 +35,7 @@ final class MemoryLimit {
     static final int ELEMENTS_PERCENT = 80;
 
     /** And with more than that for nothing that adds. */
-    static final int ALL_PERCENT = 90;
+    public static final int ALL_PERCENT = 90;
 
     /** Sessions, locks and pools may take a quarter more than elements, and this. */
     private static final long RESERVE_BYTES = 16 << 20;
@@ -45,14 +46,14 @@ final class MemoryLimit {
     private volatile List<NodeLevel> others = List.of();
     private long term;
 
-    MemoryLimit(String endpoint, ReplicatedLog log, Scheduler scheduler) {
+    public MemoryLimit(String endpoint, ReplicatedLog log, Scheduler scheduler) {
         this.endpoint = endpoint;
         this.log = log;
         this.scheduler = scheduler;
     }
 
     /** This node leads. Twice for a term is once. */
-    void start(long term) {
+    public void start(long term) {
         synchronized (this) {
             if (term == this.term) {
                 return;
@@ -65,7 +66,7 @@ final class MemoryLimit {
     }
 
     /** This node leads no more. */
-    synchronized void stop() {
+    public synchronized void stop() {
         term = 0;
         others = List.of();
     }
@@ -89,7 +90,7 @@ final class MemoryLimit {
     }
 
     /** How many bytes of state fit into the smallest heap that this node knows of. */
-    long stateBytesMax() {
+    public long stateBytesMax() {
         return nodes().stream()
                 .mapToLong(node -> node.memory().stateBytesMax())
                 .min()
@@ -103,8 +104,7 @@ final class MemoryLimit {
     }
 
     /** Refuses a command that adds to the state if some node has no memory for it; null if it may go on. */
-    @Nullable
-    Refused refuse(Command command, State state) {
+    public @Nullable Refused refuse(Command command, State state) {
         boolean addsElements = addsElements(command, state);
         if (!addsElements && !addsAnything(command)) {
             return null;

@@ -1,7 +1,12 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.leader;
 
 import com.google.protobuf.ByteString;
+import io.whatnot.core.engine.Answer;
+import io.whatnot.core.engine.HeapBudget;
+import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.protocol.EntryCodec;
 import java.util.ArrayList;
@@ -13,20 +18,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's end of the log: packs what has arrived while earlier entries are under way into one entry, stamped with
- * cluster time. When nothing is under way a request goes at once and alone.
+ * The leader's end of the log. It packs the requests that have arrived while earlier entries are on their way into one entry,
+ * stamped with cluster time. When no entry is on its way, a request is appended at once.
  *
- * <p>What makes room (heartbeats, releases, cancels, closes) goes first and is never refused. Everything else is refused
- * once too much waits. Of what waits each session has its turn, so that one that sends much does not hold up the others.
+ * <p>An entry costs about as much as twenty requests, since it wakes some twenty threads on three nodes. So few entries are on
+ * their way at a time, and large ones: the more load, the less each request costs.
+ *
+ * <p>Priority requests (heartbeats, releases, cancels, closes) go first and are never refused. All others are refused once too
+ * many wait. Each session has its turn, so that one that sends much does not hold up the others.
  */
-final class Proposer {
-    /** The most entries under way; what comes meanwhile is packed. */
-    static final int ENTRIES_MAX = 8;
+public final class Proposer {
+    /** The most entries on their way: while one is replicated, the next is made. */
+    static final int ENTRIES_MAX = 2;
 
-    /** The most requests of an entry, and about the most bytes. */
-    static final int REQUESTS_MAX = 64;
+    /** The most requests of an entry, and about the most bytes. Applying that many takes some milliseconds. */
+    static final int REQUESTS_MAX = 1_024;
 
-    static final int BYTES_MAX = 64 << 10;
+    static final int BYTES_MAX = 256 << 10;
 
     /** The most requests, and about the most bytes, that may wait before others are refused. */
     static final int WAITING_MAX = 50_000;
@@ -35,7 +43,7 @@ final class Proposer {
 
     private static final Logger LOG = LoggerFactory.getLogger(Proposer.class);
 
-    private record Submission(ByteString request, Answer.Sink sink) {}
+    private record Submission(DecodedRequest request, Answer.Sink sink) {}
 
     private final ReplicatedLog log;
     private final ClusterClock clock;
@@ -50,7 +58,7 @@ final class Proposer {
     /** The feature level that the next entry is to found the cluster at; 0 for none. */
     private final AtomicInteger foundingLevel = new AtomicInteger();
 
-    Proposer(ReplicatedLog log, ClusterClock clock) {
+    public Proposer(ReplicatedLog log, ClusterClock clock) {
         this.log = log;
         this.clock = clock;
     }
@@ -67,16 +75,30 @@ final class Proposer {
     }
 
     /**
-     * Puts a request into the log some time soon; its answer comes when it is applied, or can't be.
-     *
-     * @param sender the session, or 0: of each in turn one request is taken, its own in their order
+     * Runs a task that submits several requests, which then can share an entry: nothing is appended before the task ends,
+     * unless another thread appends at that moment.
      */
-    void submit(long sender, ByteString request, boolean makesRoom, Answer.Sink sink) {
-        if (!makesRoom && (waiting.get() >= WAITING_MAX || waitingBytes.get() >= WAITING_BYTES_MAX)) {
+    public void gather(Runnable submissions) {
+        boolean first = rounds.getAndIncrement() == 0;
+        try {
+            submissions.run();
+        } finally {
+            if (first) {
+                proposeAll();
+            }
+        }
+    }
+
+    /**
+     * Puts a request into the log soon; its answer comes when it is applied, or can't be. Sessions take turns, one request
+     * each; the requests of one session stay in order.
+     */
+    public void submit(DecodedRequest request, boolean isPriority, Answer.Sink sink) {
+        if (!isPriority && (waiting.get() >= WAITING_MAX || waitingBytes.get() >= WAITING_BYTES_MAX)) {
             sink.answer(Answer.tryLater("the leader has " + waiting.get() + " requests waiting; try again later", 50));
             return;
         }
-        if (!makesRoom && !log.hasRoom()) {
+        if (!isPriority && !log.hasRoom()) {
             if (underWay.get() == 0) {
                 tick(); // Only after another entry can a snapshot be made that shortens the log.
             }
@@ -84,8 +106,8 @@ final class Proposer {
             return;
         }
         waiting.incrementAndGet();
-        waitingBytes.addAndGet(request.size());
-        (makesRoom ? first : others).add(sender, new Submission(request, sink));
+        waitingBytes.addAndGet(request.bytes().size());
+        (isPriority ? first : others).add(request.request().session(), new Submission(request, sink));
         drain();
     }
 
@@ -108,10 +130,13 @@ final class Proposer {
 
     /** Proposes as much as may be under way; one thread at a time, whichever finds nobody at it. */
     private void drain() {
-        if (rounds.getAndIncrement() != 0) {
-            return;
+        if (rounds.getAndIncrement() == 0) {
+            proposeAll();
         }
-        int seen = 1;
+    }
+
+    private void proposeAll() {
+        int seen = rounds.get();
         do {
             long leading = term;
             if (leading == 0) {
@@ -129,12 +154,14 @@ final class Proposer {
         tickWanted = false;
         foundingLevel.set(0);
         for (Submission next = next(); next != null; next = next()) {
-            next.sink.answer(Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, "this node does not lead; ask another"));
+            next.sink.answer(
+                    Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, "this node is not the leader; try another node"));
         }
     }
 
     private boolean propose(long leading) {
-        List<ByteString> requests = new ArrayList<>();
+        List<ByteString> encoded = new ArrayList<>();
+        List<Request> requests = new ArrayList<>();
         List<Answer.Sink> sinks = new ArrayList<>();
         int bytes = 0;
         while (requests.size() < REQUESTS_MAX && bytes < BYTES_MAX) {
@@ -142,9 +169,10 @@ final class Proposer {
             if (next == null) {
                 break;
             }
-            requests.add(next.request);
+            encoded.add(next.request.bytes());
+            requests.add(next.request.request());
             sinks.add(next.sink);
-            bytes += next.request.size();
+            bytes += next.request.bytes().size();
         }
         int founding = foundingLevel.getAndSet(0);
         if (requests.isEmpty() && !tickWanted && founding == 0) {
@@ -153,7 +181,8 @@ final class Proposer {
         tickWanted = false;
         underWay.incrementAndGet();
         // Every request of the batch was received before this, so the entry's time proves something to its sender.
-        log.append(leading, EntryCodec.encode(clock.now(), requests, founding), new Batch(sinks));
+        Entry entry = new Entry(clock.now(), requests, founding);
+        log.append(leading, EntryCodec.encode(entry.timeMillis(), encoded, founding), new Batch(entry, sinks));
         return true;
     }
 
@@ -164,25 +193,38 @@ final class Proposer {
         }
         if (next != null) {
             waiting.decrementAndGet();
-            waitingBytes.addAndGet(-next.request.size());
+            waitingBytes.addAndGet(-next.request.bytes().size());
         }
         return next;
     }
 
     /** The requests of one entry, on their way through the log. */
-    final class Batch implements ReplicatedLog.Context {
+    public final class Batch implements ReplicatedLog.Context {
+        private final Entry entry;
         private final List<Answer.Sink> sinks;
+        private final long madeNanos = System.nanoTime();
         /** How many of them have been answered. */
         private int answered;
 
         private boolean over;
 
-        private Batch(List<Answer.Sink> sinks) {
+        private Batch(Entry entry, List<Answer.Sink> sinks) {
+            this.entry = entry;
             this.sinks = sinks;
         }
 
+        /** What was appended, so that this node need not decode it again. */
+        public Entry entry() {
+            return entry;
+        }
+
+        /** How long ago it was made. */
+        public long ageNanos() {
+            return System.nanoTime() - madeNanos;
+        }
+
         /** The entry was applied here. */
-        void applied(List<Result> results, long timeMillis) {
+        public void applied(List<Result> results, long timeMillis) {
             for (; answered < sinks.size(); answered++) {
                 sinks.get(answered).answer(new Answer(results.get(answered), timeMillis, false));
             }

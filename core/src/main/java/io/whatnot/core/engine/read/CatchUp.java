@@ -1,5 +1,6 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.read;
 
+import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.state.NamespaceStateMachine;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -20,7 +22,7 @@ import java.util.function.Consumer;
  * leader confirm how far the log is, and applies as much. After that it serves its state for as long as it runs, also when
  * it can't reach the others.
  */
-final class CatchUp {
+public final class CatchUp {
     /** The most reads, watches and requests that may wait on a node. */
     static final int WAITING_MAX = 50_000;
 
@@ -50,7 +52,7 @@ final class CatchUp {
      *
      * @param executor runs what has waited
      */
-    CatchUp(NamespaceStateMachine machine, ReplicatedLog log, Scheduler scheduler, Executor executor) {
+    public CatchUp(NamespaceStateMachine machine, ReplicatedLog log, Scheduler scheduler, Executor executor) {
         this.machine = machine;
         this.log = log;
         this.scheduler = scheduler;
@@ -58,45 +60,50 @@ final class CatchUp {
     }
 
     /** Asks how far the log is, again and again until there is an answer. */
-    void start() {
+    public void start() {
         if (caughtUp || closed) {
             return;
         }
-        ReplicatedLog.Reader reader = new ReplicatedLog.Reader() {
+        ReplicatedLog.ReadIndexCallback callback = new ReplicatedLog.ReadIndexCallback() {
             @Override
             public void caughtUp() {
                 done();
             }
 
+            private final AtomicBoolean failed = new AtomicBoolean();
+
+            /** However often it is told so it asks again once: questions that double would fill the memory. */
             @Override
             public void failed(String why) {
-                scheduler.schedule(ASK_AGAIN_MILLIS, CatchUp.this::start);
+                if (failed.compareAndSet(false, true)) {
+                    scheduler.schedule(ASK_AGAIN_MILLIS, CatchUp.this::start);
+                }
             }
         };
         try {
-            log.readIndex(reader);
+            log.readIndex(callback);
         } catch (RuntimeException | OutOfMemoryError e) { // no thread could be started, say
-            reader.failed(e.toString());
+            callback.failed(e.toString());
         }
     }
 
     /** This node has applied what was committed when it started. */
-    void done() {
+    public void done() {
         caughtUp = true;
         applied(machine.state());
     }
 
-    void close() {
+    public void close() {
         closed = true;
     }
 
     /** Whether this node has caught up since its start, and has applied that revision. */
-    boolean has(long minRevision) {
+    public boolean has(long minRevision) {
         return caughtUp && machine.state().revision() >= minRevision;
     }
 
     /** Runs one of the two on the executor: when {@link #has} is true, or when it was not for too long. */
-    void whenApplied(long minRevision, Consumer<State> reached, Runnable givenUp) {
+    public void whenApplied(long minRevision, Consumer<State> reached, Runnable givenUp) {
         if (!has(minRevision)) {
             synchronized (this) {
                 if (!has(minRevision)) {
@@ -130,7 +137,7 @@ final class CatchUp {
     }
 
     /** This node has applied more. */
-    void applied(State state) {
+    public void applied(State state) {
         List<Waiting> reached = List.of();
         synchronized (this) {
             while (caughtUp && !waiting.isEmpty() && waiting.element().minRevision <= state.revision()) {
@@ -144,7 +151,7 @@ final class CatchUp {
     }
 
     /** Why something that needs that revision is refused. */
-    Refused refusal(long minRevision) {
+    public Refused refusal(long minRevision) {
         return new Refused(
                 ErrorCode.UNAVAILABLE,
                 caughtUp

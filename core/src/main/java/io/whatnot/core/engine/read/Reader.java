@@ -1,11 +1,17 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.read;
 
+import io.whatnot.core.engine.AccessGate;
+import io.whatnot.core.engine.Answer;
+import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.engine.leader.ClusterClock;
+import io.whatnot.core.engine.leader.ClusterTicker;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.Queries;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.Viewer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -18,47 +24,54 @@ import org.slf4j.LoggerFactory;
  * read waits until this node is as new as the session has seen. A NODE read waits only on a node that has just started:
  * see {@link CatchUp}. None takes a lock or holds up the log.
  */
-final class Reader {
+public final class Reader {
     private static final Logger LOG = LoggerFactory.getLogger(Reader.class);
 
     /** The most reads that may wait for a read index. */
     static final int WAITING_MAX = 50_000;
 
-    private record LinearizableRead(Query query, long term, long timeMillis, Answer.Sink sink) {}
+    private record LinearizableRead(Query query, String user, long term, long timeMillis, Answer.Sink sink) {}
 
     private final NamespaceStateMachine machine;
     private final ReplicatedLog log;
-    private final LeaderDuties duties;
+    private final ClusterTicker ticker;
     private final ClusterClock clock;
-    private final Views views;
+    private final HeldStates heldStates;
     private final CatchUp catchUp;
+    private final AccessGate accessGate;
     private final Executor executor;
     private List<LinearizableRead> gathered = new ArrayList<>();
     private boolean asking;
 
-    Reader(
+    public Reader(
             NamespaceStateMachine machine,
             ReplicatedLog log,
-            LeaderDuties duties,
+            ClusterTicker ticker,
             ClusterClock clock,
-            Views views,
+            HeldStates heldStates,
             CatchUp catchUp,
+            AccessGate accessGate,
             Executor executor) {
         this.machine = machine;
         this.log = log;
-        this.duties = duties;
+        this.ticker = ticker;
         this.clock = clock;
-        this.views = views;
+        this.heldStates = heldStates;
         this.catchUp = catchUp;
+        this.accessGate = accessGate;
         this.executor = executor;
     }
 
-    /** Answers from the state as it is when everything committed by now is applied. */
-    void linearizable(Query query, Answer.Sink sink) {
+    /**
+     * Answers from the state as it is when everything committed by now is applied.
+     *
+     * @param user who asks; empty if he has not shown who he is
+     */
+    public void linearizable(Query query, String user, Answer.Sink sink) {
         // The time is read before leadership is proven and after the call was received; it counts only if this node
         // leads in the same term all the while.
-        long term = duties.term();
-        LinearizableRead read = new LinearizableRead(query, term, clock.now(), sink);
+        long term = ticker.term();
+        LinearizableRead read = new LinearizableRead(query, user, term, clock.now(), sink);
         boolean first;
         synchronized (this) {
             if (gathered.size() >= WAITING_MAX) {
@@ -88,13 +101,17 @@ final class Reader {
             reads = gathered;
             gathered = new ArrayList<>();
         }
-        log.readIndex(new ReplicatedLog.Reader() {
+        log.readIndex(new ReplicatedLog.ReadIndexCallback() {
             @Override
             public void caughtUp() {
                 State state = machine.state();
-                long term = duties.term();
-                executor.execute(() -> reads.forEach(read ->
-                        answer(state, read.query, term != 0 && read.term == term ? read.timeMillis : 0, read.sink)));
+                long term = ticker.term();
+                executor.execute(() -> reads.forEach(read -> answer(
+                        state,
+                        read.query,
+                        read.user,
+                        term != 0 && read.term == term ? read.timeMillis : 0,
+                        read.sink)));
                 ask();
             }
 
@@ -109,26 +126,28 @@ final class Reader {
     }
 
     /** Answers once this node has applied that revision. */
-    void session(long minRevision, Query query, Answer.Sink sink) {
+    public void session(long minRevision, Query query, String user, Answer.Sink sink) {
         catchUp.whenApplied(
                 minRevision,
-                state -> answer(state, query, 0, sink),
+                state -> answer(state, query, user, 0, sink),
                 () -> sink.answer(new Answer(catchUp.refusal(minRevision), 0, true)));
     }
 
     /** Answers from whatever this node has, unless it has just started. */
-    void node(Query query, Answer.Sink sink) {
-        session(0, query, sink);
+    public void node(Query query, String user, Answer.Sink sink) {
+        session(0, query, user, sink);
     }
 
     /** Those who flooded this node with reads and are gone must not keep others waiting. */
-    private void answer(State state, Query query, long timeMillis, Answer.Sink sink) {
+    private void answer(State state, Query query, String user, long timeMillis, Answer.Sink sink) {
         if (!sink.isWanted()) {
             return;
         }
         Answer answer;
         try {
-            answer = answer(state, query, timeMillis);
+            answer = accessGate.isClosed(state)
+                    ? Answer.accessAwaited()
+                    : answer(state, query, Viewer.of(state.access(), user), timeMillis);
         } catch (RuntimeException | AssertionError | StackOverflowError bug) {
             LOG.error("a read can't be answered: {}", query, bug);
             answer = new Answer(
@@ -137,27 +156,28 @@ final class Reader {
         sink.answer(answer);
     }
 
-    private Answer answer(State state, Query query, long timeMillis) {
+    /** The pages of a listing are of one revision; what of it the viewer may see goes by what he may now. */
+    private Answer answer(State state, Query query, Viewer viewer, long timeMillis) {
         if (!(query instanceof Query.List list)) {
-            return new Answer(Queries.answer(state, query), timeMillis, false);
+            return new Answer(Queries.answer(state, query, viewer), timeMillis, false);
         }
-        State of = list.view() == 0 ? state : views.get(list.view());
+        State of = list.view() == 0 ? state : heldStates.get(list.view());
         if (of == null) {
             return new Answer(
                     new Result.Refused(
                             ErrorCode.VIEW_EXPIRED,
                             "view " + list.view() + " of " + list.path() + " is no longer held: a listing has "
-                                    + Views.HELD_MILLIS / 1000 + " s, and only the latest " + Views.VIEWS_MAX
+                                    + HeldStates.HELD_MILLIS / 1000 + " s, and only the latest " + HeldStates.HELD_MAX
                                     + " of a node are held; start again"),
                     timeMillis,
                     false);
         }
-        Result result = Queries.answer(of, query);
+        Result result = Queries.answer(of, query, viewer);
         if (result instanceof Result.Page page && page.more()) {
-            long view = list.view() == 0 ? views.hold(of) : list.view();
+            long view = list.view() == 0 ? heldStates.hold(of) : list.view();
             result = new Result.Page(page.revision(), page.elements(), true, view);
         } else if (list.view() != 0) {
-            views.release(list.view());
+            heldStates.release(list.view());
         }
         return new Answer(result, timeMillis, false);
     }

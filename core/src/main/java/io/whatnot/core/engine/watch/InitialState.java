@@ -1,5 +1,6 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.watch;
 
+import io.whatnot.core.engine.read.HeldStates;
 import io.whatnot.core.protocol.CommonCodec;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.State;
@@ -11,22 +12,22 @@ import java.util.List;
 
 /**
  * The elements that a watch begins with, as they were at one revision, on their way to its client in parts. What can't be
- * sent at once is held for a while under a name of {@link Views}, and lost after that: a client that doesn't read must not
+ * sent at once is held for a while under a name of {@link HeldStates}, and lost after that: a client that doesn't read must not
  * keep old states in memory.
  */
 final class InitialState {
     private static final int PART_BYTES = 128 << 10;
 
     private final State state;
-    private final Views views;
+    private final HeldStates heldStates;
     private final Iterator<Elements.Placed> left;
     /** What it is held under; 0 if it isn't. */
     private long view;
 
     /** What of the state a watch covers. */
-    InitialState(State state, Watch watch, Views views) {
+    InitialState(State state, Watch watch, HeldStates heldStates) {
         this.state = state;
-        this.views = views;
+        this.heldStates = heldStates;
         this.left = covered(state, watch);
     }
 
@@ -60,20 +61,20 @@ final class InitialState {
 
     /** Whether it was not read in time, or too many are being read. */
     boolean isLost() {
-        return view != 0 && views.get(view) == null;
+        return view != 0 && heldStates.get(view) == null;
     }
 
     /** Keeps what is left for later. */
     void hold() {
         if (view == 0) {
-            view = views.hold(state);
+            view = heldStates.hold(state);
         }
     }
 
     /** It is not wanted any more. */
     void release() {
         if (view != 0) {
-            views.release(view);
+            heldStates.release(view);
             view = 0;
         }
     }
@@ -84,6 +85,9 @@ final class InitialState {
         int bytes = 0;
         while (left.hasNext() && bytes < PART_BYTES) {
             Elements.Placed placed = left.next();
+            if (!watch.mayTell(placed.path())) {
+                continue;
+            }
             V1.Element element = CommonCodec.encode(placed.element().view(placed.path()));
             part.addElements(element);
             bytes += element.getSerializedSize();

@@ -1,11 +1,16 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.watch;
 
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Change;
+import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.NamespaceCommand;
+import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.model.Right;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.protocol.EventCodec;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.state.access.Access;
+import io.whatnot.core.state.access.Rights;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -46,6 +51,11 @@ final class Watch {
     /** What is left to send of the initial state. */
     @Nullable
     InitialState initial;
+
+    /** What its client may watch, if that is not all below the path; else null. */
+    private @Nullable Rights rights;
+    /** The revision up to which changes of rights were taken into account. */
+    private long rightsRevision;
 
     private Watch(
             WatchConnection connection,
@@ -108,6 +118,33 @@ final class Watch {
     /** The number is unsigned: clients that want no limit send the largest there is. */
     private static long bounded(long bytes) {
         return bytes < 0 ? CREDIT_MAX : Math.min(bytes, CREDIT_MAX);
+    }
+
+    /** Goes by other rights from a revision on. Tells why the watch is over, if its client may not watch the path any more; else null. */
+    @Nullable
+    Refused revise(long revision, Access access) {
+        if (revision <= rightsRevision) {
+            return null;
+        }
+        rightsRevision = revision;
+        String user = connection.peer.user();
+        Rights now = access.rights(user);
+        if (!access.isOn() || now.allowsAllBelow(Right.WATCH, namespace, path)) {
+            rights = null;
+            return null;
+        }
+        rights = now;
+        return now.allows(Right.WATCH, namespace, path)
+                ? null
+                : new Refused(
+                        ErrorCode.PERMISSION_DENIED,
+                        "user \"" + user + "\" may not watch " + path + " in namespace " + namespace
+                                + " as of revision " + revision + "; ask an administrator of the cluster");
+    }
+
+    /** Whether its client may be told of what happens at a path that it covers. */
+    boolean mayTell(AbsolutePath changed) {
+        return rights == null || rights.allows(Right.WATCH, namespace, changed);
     }
 
     boolean matches(WatchEvent event) {

@@ -1,9 +1,13 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.watch;
 
+import io.whatnot.core.engine.Counters;
+import io.whatnot.core.engine.Counters.Counter;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.FrameStream;
 import io.whatnot.core.wire.Outbox;
+import io.whatnot.core.wire.Peer;
 import io.whatnot.core.wire.StreamFailure;
+import io.whatnot.core.wire.UnreadBytes;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,9 +15,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /** The node's end of one watch stream: its watches, and what is on its way to the client. */
-final class WatchConnection {
+final class WatchConnection implements UnreadBytes.Client {
     /** Beyond so many bytes on their way the hub sends no more, and serves its watches from the history later. */
     static final long ROOM_BYTES = 1 << 20;
 
@@ -21,6 +26,7 @@ final class WatchConnection {
     private static final long ANSWER_BYTES_MAX = 16L << 20;
 
     private final FrameStream<V1.WatchReply> stream;
+    final Peer peer;
     private final Outbox<V1.WatchReply, V1.WatchReply> outbox;
     final Map<Long, Watch> watches = new HashMap<>();
     /** Those of them that are not live. */
@@ -32,20 +38,51 @@ final class WatchConnection {
     List<String> toldMembers = List.of();
 
     private final AtomicBoolean cutOff = new AtomicBoolean();
+    private final Counters counters;
+    private final UnreadBytes unread;
+    /** Whether it is to go on with its watches after what waits; for the hub's thread alone. */
+    boolean catchUpWanted;
 
-    WatchConnection(FrameStream<V1.WatchReply> stream) {
+    private final Consumer<WatchConnection> roomAgain;
+    /** Whether somebody was told that there is no room. */
+    private volatile boolean roomWanted;
+
+    /**
+     * A connection without watches.
+     *
+     * @param peer who is at the other end
+     * @param roomAgain called when there is room after {@link #hasRoom} said no, by the thread that sends
+     */
+    WatchConnection(
+            FrameStream<V1.WatchReply> stream,
+            Peer peer,
+            Counters counters,
+            UnreadBytes unread,
+            Consumer<WatchConnection> roomAgain) {
+        this.counters = counters;
+        this.unread = unread;
         this.stream = stream;
+        this.peer = peer;
+        this.roomAgain = roomAgain;
         this.outbox = new Outbox<>(stream, this::pack, V1.WatchReply::getSerializedSize, 1);
     }
 
     boolean hasRoom() {
-        return outbox.bytes() < ROOM_BYTES;
+        if (outbox.bytes() < ROOM_BYTES) {
+            return true;
+        }
+        roomWanted = true;
+        return outbox.bytes() < ROOM_BYTES; // all may have been sent just before
     }
 
     private V1.WatchReply pack(List<V1.WatchReply> replies) {
         V1.WatchReply reply = replies.get(0);
         if (isAnswer(reply)) {
             answerBytes.addAndGet(-reply.getSerializedSize());
+        }
+        if (roomWanted && outbox.bytes() < ROOM_BYTES / 2) {
+            roomWanted = false;
+            roomAgain.accept(this);
         }
         return reply;
     }
@@ -59,6 +96,7 @@ final class WatchConnection {
             answerBytes.addAndGet(reply.getSerializedSize());
         }
         outbox.add(reply);
+        unread.sentTo(this);
     }
 
     /** Whether the client leaves so much of what its calls were answered unread that it is to be cut off. */
@@ -74,10 +112,23 @@ final class WatchConnection {
     /** The stream is over; nothing is sent any more. */
     void closed() {
         outbox.close();
+        unread.forget(this);
+    }
+
+    @Override
+    public long unreadBytes() {
+        return outbox.unreadBytes();
+    }
+
+    @Override
+    public void cutOff(StreamFailure why) {
+        if (end(why)) {
+            counters.count(Counter.CONNECTIONS_CUT_OFF);
+        }
     }
 
     /** Ends the stream at once; false if that was done before. */
-    boolean cutOff(StreamFailure why) {
+    boolean end(StreamFailure why) {
         if (!cutOff.compareAndSet(false, true)) {
             return false;
         }

@@ -1,7 +1,16 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.watch;
 
+import io.whatnot.core.engine.AccessGate;
+import io.whatnot.core.engine.Answer;
+import io.whatnot.core.engine.Counters;
 import io.whatnot.core.engine.Counters.Counter;
-import io.whatnot.core.engine.EventHistory.Changes;
+import io.whatnot.core.engine.EncodedEvent;
+import io.whatnot.core.engine.EventQueue;
+import io.whatnot.core.engine.Greeting;
+import io.whatnot.core.engine.SerialExecutor;
+import io.whatnot.core.engine.read.CatchUp;
+import io.whatnot.core.engine.read.HeldStates;
+import io.whatnot.core.engine.watch.EventHistory.Changes;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result.Detail;
 import io.whatnot.core.model.Result.Refused;
@@ -12,18 +21,19 @@ import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.Applied;
 import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.access.Access;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
+import io.whatnot.core.wire.Peer;
 import io.whatnot.core.wire.StreamFailure;
+import io.whatnot.core.wire.UnreadBytes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,8 +44,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Tells watchers what happens on this node, be it leader, follower or learner.
  *
- * <p>The apply thread puts what an entry brought about into the {@link Histories} and goes on; everything else happens
- * on one thread of the hub's own. A watch that keeps up is told as entries are applied. One that doesn't, because its
+ * <p>The apply thread puts what an entry brought about into the {@link EventQueue} and goes on; everything else happens on one
+ * thread of the hub's own. That thread is woken if a watch may match, and otherwise only for many events at once, to encode them into the
+ * {@link Histories}. A watch that keeps up gets events as entries are applied. One that doesn't, because its
  * client gives no credit or its connection is full, is left behind, which costs nobody anything, and is served from the
  * history when there is room again. When the history no longer reaches back to where it was, it is told COMPACTED.
  * Nothing is ever left out silently.
@@ -43,14 +54,11 @@ import org.slf4j.LoggerFactory;
  * <p>All events of a revision go together, whatever they cost; so a watch's credit and a connection's room are bounds
  * that are overdrawn by one revision at most.
  */
-final class WatchHub {
+public final class WatchHub {
     private static final Logger LOG = LoggerFactory.getLogger(WatchHub.class);
 
     /** The most watches of a connection. */
     static final int WATCHES_MAX = 10_000;
-
-    /** The most revisions that wait to be told; beyond, all watches are served from the history. */
-    static final int WAITING_MAX = 20_000;
 
     /** How often a connection is told how far it is, at least. */
     private static final long PROGRESS_MILLIS = 500;
@@ -63,91 +71,116 @@ final class WatchHub {
     private final String clusterName;
     private final NamespaceStateMachine machine;
     private final Histories histories;
-    private final Views views;
+    private final HeldStates heldStates;
     private final CatchUp catchUp;
+    private final AccessGate accessGate;
     private final Counters counters;
     private final Scheduler scheduler;
+    private final UnreadBytes unread;
     private final SerialExecutor executor;
 
-    /** What was added to the histories and not told yet; the apply thread adds. */
-    private final Queue<Histories.Dispatch> waiting = new ConcurrentLinkedQueue<>();
-
-    private final AtomicInteger waitingCount = new AtomicInteger();
-    /** Whether something was added to the histories but not to what waits. */
-    private final AtomicBoolean overrun = new AtomicBoolean();
-    /** Everything up to this revision was added to the histories, and to what waits or else overrun is set. */
+    private final EventQueue queue;
+    /** Everything up to this revision is in the queue, or has been taken from it. */
     private volatile long added;
 
     private final AtomicBoolean turnWanted = new AtomicBoolean();
 
     private final Set<WatchConnection> connections = new LinkedHashSet<>();
-    private final WatchIndex<Watch> live = new WatchIndex<>();
+    private final WatchIndex<Watch> live = new WatchIndex<>(watch -> watch.changes);
     /** Everything up to this revision has been told to those that are live. */
     private long dispatched;
 
     private final AtomicInteger watchCount = new AtomicInteger();
+    /** As of the last progress: watches that have not been told everything, and how far the last of them is behind. */
+    private volatile int behindCount;
+
+    private volatile long revisionsBehind;
     /** Where clients reach the members of the cluster. */
     private volatile List<String> members = List.of();
 
     private Scheduler.@Nullable Timer progressTimer;
 
-    WatchHub(
+    public WatchHub(
             String clusterName,
             NamespaceStateMachine machine,
-            Histories histories,
-            Views views,
+            Histories.Bounds history,
+            HeldStates heldStates,
             CatchUp catchUp,
+            AccessGate accessGate,
             Counters counters,
             Scheduler scheduler,
+            UnreadBytes unread,
             Executor executor) {
         this.clusterName = clusterName;
         this.machine = machine;
-        this.histories = histories;
-        this.views = views;
+        this.histories = new Histories(history);
+        this.queue = new EventQueue(history.totalBytesMax() / 2);
+        this.heldStates = heldStates;
         this.catchUp = catchUp;
+        this.accessGate = accessGate;
         this.counters = counters;
         this.scheduler = scheduler;
+        this.unread = unread;
         this.executor = new SerialExecutor(executor);
     }
 
     /** How many watches there are. */
-    int watchCount() {
+    public int watchCount() {
         return watchCount.get();
+    }
+
+    /** How many watches are behind: their client does not read as fast as there are events. As of half a second ago. */
+    public int behindCount() {
+        return behindCount;
+    }
+
+    /** By how many revisions the watch is behind that is furthest behind. As of half a second ago. */
+    public long revisionsBehind() {
+        return revisionsBehind;
     }
 
     // ---- from the apply thread
 
     /** An entry was applied. */
-    void applied(Applied applied) {
+    public void applied(Applied applied) {
         long epoch = Revision.epochOf(applied.revision());
         if (epoch != Revision.epochOf(added)) {
             // What was told before may be forgotten: whoever watches is to begin anew.
-            histories.restart(Revision.startOf(epoch));
-            overrun.set(true);
-            added = Revision.startOf(epoch);
+            queue.skipTo(Revision.startOf(epoch));
             wantTurn();
         }
-        List<Histories.Dispatch> more = histories.add(applied);
-        if (!more.isEmpty()) {
-            counters.add(Counter.EVENTS, applied.events().size());
-            // Once something found no room, nothing goes past it until the hub knows.
-            if (overrun.get() || waitingCount.get() + more.size() > WAITING_MAX) {
-                overrun.set(true);
-            } else {
-                waitingCount.addAndGet(more.size());
-                waiting.addAll(more);
-            }
+        boolean changesAccess = !applied.accessChanges().isEmpty();
+        if (applied.events().isEmpty() && applied.dropped().isEmpty() && !changesAccess) {
+            added = applied.revision();
+            return;
         }
+        counters.add(Counter.EVENTS, applied.events().size());
+        queue.add(applied);
         added = applied.revision();
-        if (!more.isEmpty()) {
+        // In this order: a watch that becomes live looks into the queue afterwards.
+        if (queue.isWorthATurn() || changesAccess || concernsWatches(applied)) {
             wantTurn();
         }
     }
 
+    private boolean concernsWatches(Applied applied) {
+        if (live.isEmpty()) {
+            return false;
+        }
+        if (!applied.dropped().isEmpty()) {
+            return true;
+        }
+        for (WatchEvent event : applied.events()) {
+            if (live.hasMatching(event.namespace(), event.path(), event.change())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** The state was replaced by a snapshot's: what happened in between is not known here. */
-    void restored(State state) {
-        histories.restart(state.revision());
-        overrun.set(true);
+    public void restored(State state) {
+        queue.skipTo(state.revision());
         added = state.revision();
         wantTurn();
     }
@@ -166,85 +199,133 @@ final class WatchHub {
         new ArrayList<>(connections).forEach(this::catchUp);
     }
 
-    /** Tells those that are live everything that was added by now. */
+    /** Encodes everything that was added by now, and tells those that are live. */
     private void tellAll() {
-        long upTo = added; // before looking at what waits: all up to it is there by now
-        if (overrun.getAndSet(false)) {
-            leaveAllBehind();
-        }
-        for (Histories.Dispatch next = waiting.poll(); next != null; next = waiting.poll()) {
-            waitingCount.decrementAndGet();
-            try {
-                dispatch(next.namespace(), next.changes());
-            } catch (RuntimeException | AssertionError | StackOverflowError bug) {
-                LOG.error(
-                        "revision {} could not be told to the watches of namespace {}: all watches start again",
-                        next.changes().revision(),
-                        next.namespace(),
-                        bug);
-                counters.count(Counter.OBSERVER_FAILURES);
-                histories.forgetAll();
-                leaveAllBehind();
+        long upTo = added; // before looking into the queue: all up to it is there by now
+        for (EventQueue.Item next = queue.poll(); next != null; next = queue.poll()) {
+            if (next instanceof EventQueue.Gap gap) {
+                startAgain(gap.take());
+            } else if (next instanceof EventQueue.Entry entry) {
+                if (queue.isLong() && !live.isEmpty()) {
+                    leaveAllBehind(); // many events are told faster when they are read from the history together
+                }
+                try {
+                    dispatch(histories.add(entry.events(), entry.dropped()), entry.accessChanges());
+                    dispatched = Math.max(dispatched, entry.revision());
+                } catch (RuntimeException | AssertionError | StackOverflowError bug) {
+                    LOG.error(
+                            "revision {} could not be told to watches: all watches start again", entry.revision(), bug);
+                    counters.count(Counter.OBSERVER_FAILURES);
+                    startAgain(entry.revision());
+                }
             }
         }
         dispatched = Math.max(dispatched, upTo);
     }
 
-    /** Something waits nowhere but in the histories: all are served from there until they are where it is. */
-    private void leaveAllBehind() {
+    /** Tells those that are live what an entry has brought about. A change of rights holds for its own revision already. */
+    private void dispatch(List<Histories.Dispatch> added, List<Applied.AccessChange> accessChanges) {
+        int next = 0;
+        for (Applied.AccessChange change : accessChanges) {
+            for (; next < added.size() && added.get(next).changes().revision() < change.revision(); next++) {
+                dispatch(live, added.get(next).namespace(), added.get(next).changes());
+            }
+            reviseRights(change.revision(), change.access());
+        }
+        for (; next < added.size(); next++) {
+            dispatch(live, added.get(next).namespace(), added.get(next).changes());
+        }
+    }
+
+    /** Ends the watches whose clients may not watch any more. */
+    private void reviseRights(long revision, Access access) {
         for (WatchConnection connection : connections) {
-            for (Watch watch : connection.watches.values()) {
-                if (watch.phase == Watch.Phase.LIVE) {
-                    leaveBehind(watch, Math.max(watch.cursor, dispatched));
+            for (Watch watch : new ArrayList<>(connection.watches.values())) {
+                Refused denied = watch.revise(revision, access);
+                if (denied != null) {
+                    end(watch, denied);
                 }
             }
         }
     }
 
-    private void leaveBehind(Watch watch, long cursor) {
-        live.remove(watch.namespace, watch.path, watch.recursive, watch);
+    /** What happened up to that revision is not known here. */
+    private void startAgain(long revision) {
+        State state = machine.state();
+        reviseRights(state.revision(), state.access());
+        histories.restart(revision);
+        leaveAllBehind();
+        dispatched = Math.max(dispatched, revision);
+    }
+
+    /** Has all be served from the history until they are where it is. */
+    private void leaveAllBehind() {
+        for (WatchConnection connection : connections) {
+            for (Watch watch : connection.watches.values()) {
+                if (watch.phase == Watch.Phase.LIVE) {
+                    leaveBehind(live, watch, Math.max(watch.cursor, dispatched));
+                }
+            }
+        }
+        wantTurn();
+    }
+
+    private static void leaveBehind(WatchIndex<Watch> from, Watch watch, long cursor) {
+        from.remove(watch.namespace, watch.path, watch.recursive, watch);
         watch.phase = Watch.Phase.BEHIND;
         watch.cursor = cursor;
         watch.connection.behind.add(watch);
     }
 
-    /** Tells those that are live what happened in a namespace at a revision. */
-    private void dispatch(String namespace, Changes changes) {
-        Map<Watch, List<WatchEvent>> matched = new LinkedHashMap<>();
-        for (WatchEvent event : changes.events()) {
-            live.matching(namespace, event.path(), watch -> {
-                if (changes.revision() > watch.cursor && watch.changes.contains(event.change())) {
-                    matched.computeIfAbsent(watch, w -> new ArrayList<>(1)).add(event);
+    /**
+     * Tells watches what happened in a namespace at a revision. Those that have no room for it are removed from the index, and stay
+     * behind.
+     */
+    private void dispatch(WatchIndex<Watch> to, String namespace, Changes changes) {
+        boolean single = changes.events().size() == 1; // nearly always: then all watches share the list
+        Map<Watch, List<EncodedEvent>> matched = new LinkedHashMap<>();
+        for (EncodedEvent event : changes.events()) {
+            to.matching(namespace, event.path, watch -> {
+                if (changes.revision() <= watch.cursor
+                        || !watch.changes.contains(event.change)
+                        || !watch.mayTell(event.path)) {
+                    return;
+                }
+                if (single) {
+                    matched.put(watch, changes.events());
+                } else {
+                    matched.computeIfAbsent(watch, w -> new ArrayList<>()).add(event);
                 }
             });
         }
-        RevisionFrames frames = new RevisionFrames(changes.revision());
-        Map<WatchConnection, Map<RevisionFrames.Told, List<Watch>>> byConnection = new LinkedHashMap<>();
+        Map<WatchConnection, Map<RevisionFrames.Selection, List<Watch>>> byConnection = new LinkedHashMap<>();
         matched.forEach((watch, events) -> {
             if (watch.hasRoom()) {
                 byConnection
                         .computeIfAbsent(watch.connection, c -> new LinkedHashMap<>())
-                        .computeIfAbsent(new RevisionFrames.Told(events, watch.previousValue), t -> new ArrayList<>())
+                        .computeIfAbsent(
+                                new RevisionFrames.Selection(events, watch.previousValue), t -> new ArrayList<>())
                         .add(watch);
             } else {
-                leaveBehind(watch, Math.max(watch.cursor, changes.revision() - 1));
+                leaveBehind(to, watch, Math.max(watch.cursor, changes.revision() - 1));
             }
         });
-        byConnection.forEach((connection, groups) -> groups.forEach((told, watches) -> {
+        byConnection.forEach((connection, groups) -> groups.forEach((selection, watches) -> {
             if (connection.hasRoom()) {
-                frames.send(connection, told, watches);
+                RevisionFrames.send(connection, changes.revision(), selection, watches);
             } else {
-                watches.forEach(watch -> leaveBehind(watch, Math.max(watch.cursor, changes.revision() - 1)));
+                watches.forEach(watch -> leaveBehind(to, watch, Math.max(watch.cursor, changes.revision() - 1)));
             }
         }));
         if (changes.dropped()) {
             List<Watch> over = new ArrayList<>();
-            live.all(namespace, over::add);
-            over.stream()
-                    .filter(watch -> changes.revision() > watch.cursor)
-                    .forEach(watch -> endDropped(watch, changes.revision()));
+            to.all(namespace, over::add);
+            over.removeIf(watch -> changes.revision() <= watch.cursor);
+            for (Watch watch : over) {
+                to.remove(watch.namespace, watch.path, watch.recursive, watch);
+                endDropped(watch, changes.revision());
+            }
         }
-        dispatched = Math.max(dispatched, changes.revision());
     }
 
     private void endDropped(Watch watch, long revision) {
@@ -257,66 +338,82 @@ final class WatchHub {
 
     // ---- on the hub's thread: those that are not live
 
-    /** Goes on with the watches of a connection that are behind, each for a while. */
+    /** Goes on with the watches of a connection that are behind, for a while. */
     private void catchUp(WatchConnection connection) {
-        if (connection.behind.isEmpty()) {
+        if (connection.behind.isEmpty() || !connection.hasRoom()) {
             return;
         }
-        boolean more = false;
+        tellAll(); // the history is to be complete, and new events must not wait for those that are behind
+        Map<String, List<Watch>> ready = new LinkedHashMap<>();
         for (Watch watch : new ArrayList<>(connection.behind)) {
-            try {
-                if (watch.phase == Watch.Phase.STATE) {
-                    sendState(watch);
-                }
-                if (watch.phase == Watch.Phase.BEHIND) {
-                    more |= sendHistory(watch);
-                }
-            } catch (RuntimeException | AssertionError | StackOverflowError bug) {
-                LOG.error("watch {} of {} can't go on after revision {}", watch.id, watch.path, watch.cursor, bug);
-                counters.count(Counter.OBSERVER_FAILURES);
-                compact(watch);
+            if (watch.phase == Watch.Phase.STATE) {
+                guarded(List.of(watch), () -> sendState(watch));
+            }
+            if (watch.phase == Watch.Phase.BEHIND && watch.hasRoom()) {
+                ready.computeIfAbsent(watch.namespace, n -> new ArrayList<>()).add(watch);
             }
         }
-        if (more) {
+        ready.forEach((namespace, watches) -> guarded(watches, () -> sendHistory(connection, namespace, watches)));
+    }
+
+    private void guarded(List<Watch> watches, Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException | AssertionError | StackOverflowError bug) {
+            LOG.error("{} watches can't go on, the first at {}", watches.size(), watches.get(0).path, bug);
+            counters.count(Counter.OBSERVER_FAILURES);
+            watches.forEach(this::compact);
+        }
+    }
+
+    /**
+     * Reads the history of a namespace for watches of a connection. Each part is read once for all that need it: a thousand watches
+     * that were left behind together get their events together.
+     */
+    private void sendHistory(WatchConnection connection, String namespace, List<Watch> ready) {
+        long floor = histories.floor(namespace);
+        WatchIndex<Watch> index = new WatchIndex<>(watch -> watch.changes);
+        for (Watch watch : ready) {
+            if (watch.cursor < floor) {
+                compact(watch);
+            } else {
+                index.add(namespace, watch.path, watch.recursive, watch);
+            }
+        }
+        EventHistory history = histories.of(namespace);
+        while (!index.isEmpty() && connection.hasRoom()) {
+            List<Watch> reading = new ArrayList<>();
+            index.all(namespace, reading::add);
+            long reached =
+                    reading.stream().mapToLong(watch -> watch.cursor).min().orElseThrow();
+            EventHistory.Reader reader = history == null ? null : history.after(reached);
+            for (int i = 0; i < TURN && connection.hasRoom(); i++) {
+                Changes next = reader == null ? null : reader.next();
+                if (next == null) {
+                    index.all(namespace, this::goLive);
+                    return;
+                }
+                dispatch(index, namespace, next);
+                reached = next.revision();
+            }
+            reading.clear();
+            index.all(namespace, reading::add); // without those that had no room
+            for (Watch watch : reading) {
+                if (watch.cursor <= reached) {
+                    leaveBehind(index, watch, reached);
+                }
+            }
             wantTurn();
         }
     }
 
-    /** Sends from the history; whether there is more that could be sent at once. */
-    private boolean sendHistory(Watch watch) {
-        EventHistory history = histories.of(watch.namespace);
-        for (int i = 0; i < TURN && watch.hasRoom(); i++) {
-            if (watch.cursor < histories.floor(watch.namespace)) {
-                compact(watch);
-                return false;
-            }
-            Changes next = history == null ? null : history.after(watch.cursor);
-            if (next == null || next.revision() > dispatched) {
-                if (histories.of(watch.namespace) == history) {
-                    watch.phase = Watch.Phase.LIVE;
-                    watch.connection.behind.remove(watch);
-                    live.add(watch.namespace, watch.path, watch.recursive, watch);
-                    return false;
-                }
-                return true;
-            }
-            if (watch.cursor < histories.floor(watch.namespace)) {
-                compact(watch);
-                return false;
-            }
-            List<WatchEvent> events =
-                    next.events().stream().filter(watch::matches).toList();
-            if (!events.isEmpty()) {
-                new RevisionFrames(next.revision())
-                        .send(watch.connection, new RevisionFrames.Told(events, watch.previousValue), List.of(watch));
-            }
-            watch.cursor = next.revision();
-            if (next.dropped()) {
-                endDropped(watch, next.revision());
-                return false;
-            }
+    private void goLive(Watch watch) {
+        watch.phase = Watch.Phase.LIVE;
+        watch.connection.behind.remove(watch);
+        live.add(watch.namespace, watch.path, watch.recursive, watch);
+        if (!queue.isEmpty()) { // the apply thread may not have seen this watch
+            wantTurn();
         }
-        return watch.hasRoom();
     }
 
     private void compact(Watch watch) {
@@ -339,7 +436,7 @@ final class WatchHub {
                     watch,
                     new Refused(
                             ErrorCode.VIEW_EXPIRED,
-                            "the initial state was not read within " + Views.HELD_MILLIS / 1000
+                            "the initial state was not read within " + HeldStates.HELD_MILLIS / 1000
                                     + " s, or too many are being read at once; start the watch again"));
             return;
         }
@@ -387,9 +484,13 @@ final class WatchHub {
     private void progress() {
         scheduleProgress();
         tellAll();
+        countBehind();
         State state = machine.state();
         for (WatchConnection connection : connections) {
-            if (connection.hasRoom() && !connection.watches.isEmpty()) {
+            StreamFailure expiry = Greeting.expiry(connection.peer, scheduler, state);
+            if (expiry != null) {
+                connection.end(expiry);
+            } else if (connection.hasRoom() && !connection.watches.isEmpty()) {
                 V1.Progress.Builder progress = V1.Progress.newBuilder()
                         .setRevision(dispatched)
                         .setTime(state.timeMillis())
@@ -406,6 +507,21 @@ final class WatchHub {
         }
     }
 
+    private void countBehind() {
+        int count = 0;
+        long oldest = dispatched;
+        for (WatchConnection connection : connections) {
+            for (Watch watch : connection.behind) {
+                if (watch.phase == Watch.Phase.BEHIND) {
+                    count++;
+                    oldest = Math.min(oldest, watch.cursor);
+                }
+            }
+        }
+        behindCount = count;
+        revisionsBehind = dispatched - oldest;
+    }
+
     private void scheduleProgress() {
         progressTimer = connections.isEmpty()
                 ? null
@@ -413,15 +529,16 @@ final class WatchHub {
     }
 
     /** Clients that do nothing but watch are to find the members, too, when those they know are gone. */
-    void membersAre(List<String> endpoints) {
+    public void membersAre(List<String> endpoints) {
         members = endpoints;
     }
 
     // ---- from clients
 
     /** A client has opened a watch stream. */
-    FrameListener<V1.WatchFrame> open(FrameStream<V1.WatchReply> stream) {
-        WatchConnection connection = new WatchConnection(stream);
+    public FrameListener<V1.WatchFrame> open(FrameStream<V1.WatchReply> stream, Peer peer) {
+        WatchConnection connection =
+                new WatchConnection(stream, peer, counters, unread, itself -> executor.execute(() -> catchUp(itself)));
         executor.execute(() -> {
             connections.add(connection);
             if (progressTimer == null) {
@@ -435,10 +552,9 @@ final class WatchHub {
             @Override
             public void frame(V1.WatchFrame frame) {
                 if (framesWaiting.incrementAndGet() > FRAMES_WAITING_MAX) {
-                    cutOff(
-                            connection,
+                    connection.cutOff(new StreamFailure(
                             StreamFailure.Kind.PROTOCOL,
-                            "more than " + FRAMES_WAITING_MAX + " frames are waiting to be dealt with");
+                            "more than " + FRAMES_WAITING_MAX + " frames are waiting to be dealt with"));
                     return;
                 }
                 greeted = greeted || Greeting.accept(frame.hasHello(), frame.getHello(), clusterName, stream, counters);
@@ -454,7 +570,6 @@ final class WatchHub {
             @Override
             public void ready() {
                 connection.ready();
-                executor.execute(() -> catchUp(connection));
             }
 
             @Override
@@ -470,7 +585,8 @@ final class WatchHub {
 
     private void call(WatchConnection connection, V1.WatchCall call) {
         if (connection.leavesAnswersUnread()) {
-            cutOff(connection, StreamFailure.Kind.TOO_SLOW, "the client starts watches and does not read the answers");
+            connection.cutOff(new StreamFailure(
+                    StreamFailure.Kind.TOO_SLOW, "the client starts watches and does not read the answers"));
         }
         if (connection.isCutOff()) {
             return;
@@ -481,7 +597,7 @@ final class WatchHub {
                 Watch watch = connection.watches.get(call.getWatch());
                 if (watch != null) {
                     watch.addCredit(call.getCredit());
-                    catchUp(connection);
+                    catchUpLater(connection);
                 }
             }
             case STOP -> {
@@ -494,9 +610,14 @@ final class WatchHub {
         }
     }
 
-    private void cutOff(WatchConnection connection, StreamFailure.Kind kind, String why) {
-        if (connection.cutOff(new StreamFailure(kind, why))) {
-            counters.count(Counter.CONNECTIONS_CUT_OFF);
+    /** After all frames that wait: it goes through the connection's watches once, however often their client gives credit. */
+    private void catchUpLater(WatchConnection connection) {
+        if (!connection.catchUpWanted) {
+            connection.catchUpWanted = true;
+            executor.execute(() -> {
+                connection.catchUpWanted = false;
+                catchUp(connection);
+            });
         }
     }
 
@@ -525,7 +646,8 @@ final class WatchHub {
                     id,
                     new Refused(
                             ErrorCode.RESOURCE_EXHAUSTED,
-                            "the connection has " + WATCHES_MAX + " watches, as many as may; stop some"));
+                            "the connection has " + WATCHES_MAX
+                                    + " watches, which is the limit; stop some of them first"));
             return;
         }
         connection.watches.put(id, watch);
@@ -548,7 +670,15 @@ final class WatchHub {
         if (watch.phase == Watch.Phase.ENDED) {
             return;
         }
+        tellAll(); // so that the histories are as new as the state, or newer
         State state = machine.state();
+        Refused denied = accessGate.isClosed(state)
+                ? (Refused) Answer.accessAwaited().result()
+                : watch.revise(state.revision(), state.access());
+        if (denied != null) {
+            end(watch, denied);
+            return;
+        }
         if (start.getAfter() != 0 && Revision.epochOf(start.getAfter()) != Revision.epochOf(state.revision())) {
             end(
                     watch,
@@ -562,7 +692,7 @@ final class WatchHub {
         watch.cursor = start.getAfter() == 0 ? state.revision() : start.getAfter();
         if (start.getInitialState()) {
             watch.phase = Watch.Phase.STATE;
-            watch.initial = new InitialState(state, watch, views);
+            watch.initial = new InitialState(state, watch, heldStates);
         } else {
             watch.phase = Watch.Phase.BEHIND;
         }

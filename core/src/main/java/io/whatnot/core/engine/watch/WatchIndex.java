@@ -1,15 +1,19 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.watch;
 
 import io.whatnot.core.model.AbsolutePath;
-import java.util.HashMap;
+import io.whatnot.core.model.Change;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the watches that a path matters to, in the depth of the path plus their number.
+ * Finds the watches that a path matters to, in the depth of the path plus their number. One thread uses it; any other may ask
+ * {@link #hasMatching}.
  *
  * @param <W> watches
  */
@@ -17,21 +21,50 @@ final class WatchIndex<W> {
     private static final class Node<W> {
         final Set<W> exact = new LinkedHashSet<>();
         final Set<W> recursive = new LinkedHashSet<>();
-        final Map<String, Node<W>> children = new HashMap<>();
+        final Map<String, Node<W>> children = new ConcurrentHashMap<>();
+        /** For other threads: the changes that {@link #exact} and {@link #recursive} want, and perhaps more after a removal. Never changed, only replaced. */
+        volatile Set<Change> exactChanges = Set.of();
+
+        volatile Set<Change> recursiveChanges = Set.of();
 
         boolean isEmpty() {
             return exact.isEmpty() && recursive.isEmpty() && children.isEmpty();
         }
     }
 
-    private final Map<String, Node<W>> namespaces = new HashMap<>();
+    private final Map<String, Node<W>> namespaces = new ConcurrentHashMap<>();
+    private final Function<W, Set<Change>> changes;
+
+    /**
+     * No watches yet.
+     *
+     * @param changes tells which changes a watch wants
+     */
+    WatchIndex(Function<W, Set<Change>> changes) {
+        this.changes = changes;
+    }
 
     void add(String namespace, AbsolutePath path, boolean recursive, W watch) {
         Node<W> node = namespaces.computeIfAbsent(namespace, n -> new Node<>());
         for (String section : path.sections()) {
             node = node.children.computeIfAbsent(section, s -> new Node<>());
         }
-        (recursive ? node.recursive : node.exact).add(watch);
+        if (recursive) {
+            node.recursive.add(watch);
+            node.recursiveChanges = union(node.recursiveChanges, changes.apply(watch));
+        } else {
+            node.exact.add(watch);
+            node.exactChanges = union(node.exactChanges, changes.apply(watch));
+        }
+    }
+
+    private static Set<Change> union(Set<Change> some, Set<Change> more) {
+        if (some.containsAll(more)) {
+            return some;
+        }
+        Set<Change> all = EnumSet.copyOf(more);
+        all.addAll(some);
+        return all;
     }
 
     void remove(String namespace, AbsolutePath path, boolean recursive, W watch) {
@@ -45,8 +78,14 @@ final class WatchIndex<W> {
     private boolean remove(Node<W> node, AbsolutePath path, int depth, boolean recursive, W watch) {
         if (depth == path.depth()) {
             (recursive ? node.recursive : node.exact).remove(watch);
+            if (node.exact.isEmpty()) {
+                node.exactChanges = Set.of();
+            }
+            if (node.recursive.isEmpty()) {
+                node.recursiveChanges = Set.of();
+            }
         } else {
-            String section = path.sections().get(depth);
+            String section = path.section(depth);
             Node<W> child = node.children.get(section);
             if (child != null && remove(child, path, depth + 1, recursive, watch)) {
                 node.children.remove(section);
@@ -64,8 +103,28 @@ final class WatchIndex<W> {
                 node.exact.forEach(visitor);
                 return;
             }
+            node = node.children.get(path.section(depth));
+        }
+    }
+
+    /** Whether {@link #matching} may show any that wants this change; if not, it surely shows none. By any thread. */
+    boolean hasMatching(String namespace, AbsolutePath path, Change change) {
+        Node<W> node = namespaces.get(namespace);
+        for (int depth = 0; node != null; depth++) {
+            if (node.recursiveChanges.contains(change)) {
+                return true;
+            }
+            if (depth == path.depth()) {
+                return node.exactChanges.contains(change);
+            }
             node = node.children.get(path.sections().get(depth));
         }
+        return false;
+    }
+
+    /** Whether there are no watches. By any thread. */
+    boolean isEmpty() {
+        return namespaces.isEmpty();
     }
 
     /** Shows all watches in a namespace. */

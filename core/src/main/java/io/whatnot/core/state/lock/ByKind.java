@@ -12,9 +12,15 @@ record ByKind<K extends Comparable<? super K>, V>(
         OrderedMap<K, V> exclusivePrefix,
         OrderedMap<K, V> sharedPrefix) {
 
+    private static final ByKind<?, ?> EMPTY = new ByKind<>(
+            OrderedMap.<Long, Object>empty(),
+            OrderedMap.<Long, Object>empty(),
+            OrderedMap.<Long, Object>empty(),
+            OrderedMap.<Long, Object>empty());
+
+    @SuppressWarnings("unchecked") // it has no keys and no values, and a change makes another
     static <K extends Comparable<? super K>, V> ByKind<K, V> empty() {
-        OrderedMap<K, V> none = OrderedMap.empty();
-        return new ByKind<>(none, none, none, none);
+        return (ByKind<K, V>) EMPTY;
     }
 
     OrderedMap<K, V> of(Scope scope, Mode mode) {

@@ -7,7 +7,6 @@ import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.state.lock.LockNode.Place;
 import io.whatnot.core.state.map.OrderedMap;
-import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +26,40 @@ final class Conflicts {
         boolean visit(long arrival);
     }
 
+    /**
+     * Whether another owner holds something at a path, or on a prefix at or above it, that keeps others from locking the
+     * element there in that mode.
+     */
+    static boolean isHeldByAnother(@Nullable LockNode root, AbsolutePath path, Mode mode, Owner owner) {
+        LockNode node = root;
+        for (int depth = 0; node != null; depth++) {
+            if (isHeldByAnother(node, Scope.PREFIX, mode, owner)) {
+                return true;
+            }
+            if (depth == path.depth()) {
+                return isHeldByAnother(node, Scope.ELEMENT, mode, owner);
+            }
+            node = node.children().get(path.section(depth));
+        }
+        return false;
+    }
+
+    private static boolean isHeldByAnother(LockNode node, Scope scope, Mode asked, Owner owner) {
+        return isAnothers(node.held().of(scope, Mode.EXCLUSIVE), owner)
+                || (asked == Mode.EXCLUSIVE && isAnothers(node.held().of(scope, Mode.SHARED), owner));
+    }
+
+    private static boolean isAnothers(OrderedMap<LeaseId, Owner> leases, Owner owner) {
+        if (!leases.isEmpty()) { // an iterator for each empty map would be most of the cost
+            for (OrderedMap.Entry<LeaseId, Owner> lease : leases) {
+                if (!lease.value().equals(owner)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
     /** Shows all held targets that conflict with the asked one, from the root down. */
     static boolean held(@Nullable LockNode root, Target asked, HeldVisitor visitor) {
         LockNode node = root;
@@ -35,7 +68,7 @@ final class Conflicts {
             if (!held(node, Scope.PREFIX, asked.mode(), visitor)) {
                 return false;
             }
-            node = node.children().get(asked.path().sections().get(depth));
+            node = node.children().get(asked.path().section(depth));
         }
         return node == null
                 || (held(node, Scope.PREFIX, asked.mode(), visitor)
@@ -63,6 +96,9 @@ final class Conflicts {
     }
 
     private static boolean all(OrderedMap<LeaseId, Owner> leases, HeldVisitor visitor) {
+        if (leases.isEmpty()) {
+            return true;
+        }
         for (OrderedMap.Entry<LeaseId, Owner> lease : leases) {
             if (!visitor.visit(lease.key(), lease.value())) {
                 return false;
@@ -150,7 +186,7 @@ final class Conflicts {
             if (!lines(node, Scope.PREFIX, asked.mode(), visitor)) {
                 return false;
             }
-            node = node.children().get(asked.path().sections().get(depth));
+            node = node.children().get(asked.path().section(depth));
         }
         if (node == null) {
             return true;
@@ -177,10 +213,9 @@ final class Conflicts {
      * held there, or a PREFIX held above. Null if there is none.
      */
     static @Nullable Owner barrier(@Nullable LockNode root, AbsolutePath path, Mode mode, boolean below) {
-        Iterator<String> sections = path.sections().iterator();
         LockNode node = root;
-        while (node != null) {
-            boolean atPath = !sections.hasNext();
+        for (int depth = 0; node != null; depth++) {
+            boolean atPath = depth == path.depth();
             Owner owner = firstOwner(node, Scope.PREFIX, mode);
             if (owner == null && atPath && !below) {
                 owner = firstOwner(node, Scope.ELEMENT, mode);
@@ -188,7 +223,7 @@ final class Conflicts {
             if (owner != null || atPath) {
                 return owner;
             }
-            node = node.children().get(sections.next());
+            node = node.children().get(path.section(depth));
         }
         return null;
     }
@@ -204,11 +239,8 @@ final class Conflicts {
 
     static @Nullable LockNode find(@Nullable LockNode root, AbsolutePath path) {
         LockNode node = root;
-        for (String section : path.sections()) {
-            if (node == null) {
-                return null;
-            }
-            node = node.children().get(section);
+        for (int depth = 0; node != null && depth < path.depth(); depth++) {
+            node = node.children().get(path.section(depth));
         }
         return node;
     }

@@ -57,9 +57,11 @@ public final class Grants {
         }
     }
 
+    private static final Mode[] MODES = Mode.values();
+
     private final Locks locks;
     private final PriorityQueue<Candidate> candidates =
-            new PriorityQueue<>((a, b) -> Long.compare(a.arrival, b.arrival));
+            new PriorityQueue<>(2, (a, b) -> Long.compare(a.arrival, b.arrival));
     private final TreeSet<Long> judged = new TreeSet<>();
     /** Paths at which an earlier EXCLUSIVE request goes on waiting: who holds nothing does too. */
     private final TreeSet<Spot> occupied = new TreeSet<>();
@@ -69,12 +71,11 @@ public final class Grants {
 
     Grants(Locks locks, List<Freed> freed) {
         this.locks = locks;
-        if (locks.waitingCount() == 0) {
-            return; // nearly always
-        }
         Set<Line> lines = new LinkedHashSet<>();
         Set<Pools.Place> pools = new LinkedHashSet<>();
+        boolean elsewhere = false;
         for (Freed one : freed) {
+            elsewhere |= one.elsewhere;
             if (one.target.isClaim()) {
                 pools.add(Pools.placeOf(one.namespace, one.target));
             } else {
@@ -83,7 +84,7 @@ public final class Grants {
         }
         lines.forEach(line -> advance(new Candidate(0, line)));
         pools.forEach(pool -> advance(new Candidate(0, null, pool)));
-        if (freed.stream().anyMatch(Freed::elsewhere)) {
+        if (elsewhere) {
             addThoseHeldUpInLine();
         }
     }
@@ -101,22 +102,31 @@ public final class Grants {
         }
     }
 
-    private static void addLines(Freed freed, Set<Line> lines) {
+    /** Adds the lines that a target was in the way of: those of its path and of the prefixes above, and those below. */
+    private void addLines(Freed freed, Set<Line> lines) {
         Target target = freed.target;
-        for (int depth = 0; depth <= target.path().depth(); depth++) {
-            AbsolutePath path = target.path().ancestor(depth);
-            boolean here = depth == target.path().depth();
-            for (Mode mode : Mode.values()) {
+        AbsolutePath path = target.path();
+        LockNode node = locks.tree(freed.namespace);
+        for (int depth = 0; node != null; depth++) {
+            for (Mode mode : MODES) {
                 if (mode.conflictsWith(target.mode())) {
-                    lines.add(new Line(freed.namespace, path, false, Scope.PREFIX, mode));
-                    if (here) {
-                        lines.add(new Line(freed.namespace, path, false, Scope.ELEMENT, mode));
-                    }
-                    if (here && target.scope() == Scope.PREFIX) {
-                        lines.add(new Line(freed.namespace, path, true, Scope.ELEMENT, mode));
+                    addLine(lines, node, freed.namespace, path, depth, Scope.PREFIX, mode);
+                    if (depth == path.depth()) {
+                        addLine(lines, node, freed.namespace, path, depth, Scope.ELEMENT, mode);
+                        if (target.scope() == Scope.PREFIX) {
+                            lines.add(new Line(freed.namespace, path, true, Scope.ELEMENT, mode));
+                        }
                     }
                 }
             }
+            node = depth == path.depth() ? null : node.children().get(path.section(depth));
+        }
+    }
+
+    private static void addLine(
+            Set<Line> lines, LockNode node, String namespace, AbsolutePath path, int depth, Scope scope, Mode mode) {
+        if (!node.queue().of(scope, mode).isEmpty()) {
+            lines.add(new Line(namespace, path.ancestor(depth), false, scope, mode));
         }
     }
 
@@ -157,7 +167,8 @@ public final class Grants {
         if (request.isClaim()) {
             return locks.mustWait(request);
         }
-        if (!locks.holdsSomething(request.owner())
+        if (!occupied.isEmpty()
+                && !locks.holdsSomething(request.owner())
                 && request.targets().stream()
                         .anyMatch(t -> occupied.contains(new Spot(request.namespace(), t.path())))) {
             return true;
@@ -188,7 +199,7 @@ public final class Grants {
         if (line == null) {
             return;
         }
-        if (!line.below && occupied.contains(new Spot(line.namespace, line.path))) {
+        if (!line.below && !occupied.isEmpty() && occupied.contains(new Spot(line.namespace, line.path))) {
             addThoseWhoHold();
             return;
         }

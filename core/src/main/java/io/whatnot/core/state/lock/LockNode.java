@@ -1,12 +1,12 @@
 package io.whatnot.core.state.lock;
 
+import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Mode;
 import io.whatnot.core.model.SubPath;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.state.map.Edit;
 import io.whatnot.core.state.map.OrderedMap;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,30 +14,38 @@ import org.jspecify.annotations.Nullable;
  * conflict cost the depth of the path and not the size of the subtree: intention locks, as in Gray's multi-granularity
  * locking (1976), but counted. A node lives as long as there is something at or below it.
  *
- * @param held the leases that hold a target here; the EXCLUSIVE ones all have the same owner
- * @param queue the waiting requests that ask for a target here, in order of arrival
- * @param exclusiveBelow how many EXCLUSIVE targets are held below, at any depth
- * @param sharedBelow how many SHARED ones
- * @param exclusiveQueueBelow the EXCLUSIVE targets that are waited for below, at any depth, in order of arrival
- * @param sharedQueueBelow the SHARED ones
- * @param children by section
+ * <p>It is changed in place under the edit that it was made under, and copied under any other.
  */
-record LockNode(
-        ByKind<LeaseId, Owner> held,
-        ByKind<Long, Target> queue,
-        int exclusiveBelow,
-        int sharedBelow,
-        OrderedMap<Place, Target> exclusiveQueueBelow,
-        OrderedMap<Place, Target> sharedQueueBelow,
-        OrderedMap<String, LockNode> children) {
-    static final LockNode EMPTY = new LockNode(
-            ByKind.empty(),
-            ByKind.empty(),
-            0,
-            0,
-            OrderedMap.empty(),
-            OrderedMap.empty(),
-            OrderedMap.empty(SubPath::compareNames));
+final class LockNode {
+    private static final OrderedMap<String, LockNode> NO_CHILDREN = OrderedMap.empty(SubPath::compareNames);
+
+    private final Edit edit;
+    private ByKind<LeaseId, Owner> held = ByKind.empty();
+    private ByKind<Long, Target> queue = ByKind.empty();
+    private int exclusiveBelow;
+    private int sharedBelow;
+    private OrderedMap<Place, Target> exclusiveQueueBelow = OrderedMap.empty();
+    private OrderedMap<Place, Target> sharedQueueBelow = OrderedMap.empty();
+    private OrderedMap<String, LockNode> children = NO_CHILDREN;
+
+    private LockNode(Edit edit) {
+        this.edit = edit;
+    }
+
+    private LockNode own(Edit edit) {
+        if (this.edit == edit) {
+            return this;
+        }
+        LockNode copy = new LockNode(edit);
+        copy.held = held;
+        copy.queue = queue;
+        copy.exclusiveBelow = exclusiveBelow;
+        copy.sharedBelow = sharedBelow;
+        copy.exclusiveQueueBelow = exclusiveQueueBelow;
+        copy.sharedQueueBelow = sharedQueueBelow;
+        copy.children = children;
+        return copy;
+    }
 
     /** Of a waiting request, that target of it. */
     record Place(long arrival, int target) implements Comparable<Place> {
@@ -53,73 +61,51 @@ record LockNode(
         /** The target that comes or goes. */
         Target target();
 
-        /** What becomes of the node at the target's own path. */
-        LockNode at(Edit edit, LockNode node);
+        /** Changes the node at the target's own path. */
+        void changeAt(LockNode node);
 
-        /** What becomes of a node above it; its children are seen to. */
-        LockNode above(Edit edit, LockNode node);
+        /** Changes a node above it; its children are seen to. */
+        void changeAbove(LockNode node);
 
         /** A lease comes to hold the target, or ends. */
         record Hold(Target target, LeaseId lease, Owner owner, boolean ends) implements Step {
             @Override
-            public LockNode at(Edit edit, LockNode node) {
-                return new LockNode(
-                        ends
-                                ? node.held.without(edit, target.scope(), target.mode(), lease)
-                                : node.held.with(edit, target.scope(), target.mode(), lease, owner),
-                        node.queue,
-                        node.exclusiveBelow,
-                        node.sharedBelow,
-                        node.exclusiveQueueBelow,
-                        node.sharedQueueBelow,
-                        node.children);
+            public void changeAt(LockNode node) {
+                node.held = ends
+                        ? node.held.without(node.edit, target.scope(), target.mode(), lease)
+                        : node.held.with(node.edit, target.scope(), target.mode(), lease, owner);
             }
 
             @Override
-            public LockNode above(Edit edit, LockNode node) {
+            public void changeAbove(LockNode node) {
                 int more = ends ? -1 : 1;
-                boolean exclusive = target.mode() == Mode.EXCLUSIVE;
-                return new LockNode(
-                        node.held,
-                        node.queue,
-                        node.exclusiveBelow + (exclusive ? more : 0),
-                        node.sharedBelow + (exclusive ? 0 : more),
-                        node.exclusiveQueueBelow,
-                        node.sharedQueueBelow,
-                        node.children);
+                if (target.mode() == Mode.EXCLUSIVE) {
+                    node.exclusiveBelow += more;
+                } else {
+                    node.sharedBelow += more;
+                }
             }
         }
 
         /** A request comes to wait for the target, or waits no more. */
         record Wait(Target target, Place place, boolean ends) implements Step {
             @Override
-            public LockNode at(Edit edit, LockNode node) {
-                return new LockNode(
-                        node.held,
-                        ends
-                                ? node.queue.without(edit, target.scope(), target.mode(), place.arrival)
-                                : node.queue.with(edit, target.scope(), target.mode(), place.arrival, target),
-                        node.exclusiveBelow,
-                        node.sharedBelow,
-                        node.exclusiveQueueBelow,
-                        node.sharedQueueBelow,
-                        node.children);
+            public void changeAt(LockNode node) {
+                node.queue = ends
+                        ? node.queue.without(node.edit, target.scope(), target.mode(), place.arrival)
+                        : node.queue.with(node.edit, target.scope(), target.mode(), place.arrival, target);
             }
 
             @Override
-            public LockNode above(Edit edit, LockNode node) {
-                boolean exclusive = target.mode() == Mode.EXCLUSIVE;
-                return new LockNode(
-                        node.held,
-                        node.queue,
-                        node.exclusiveBelow,
-                        node.sharedBelow,
-                        exclusive ? change(edit, node.exclusiveQueueBelow) : node.exclusiveQueueBelow,
-                        exclusive ? node.sharedQueueBelow : change(edit, node.sharedQueueBelow),
-                        node.children);
+            public void changeAbove(LockNode node) {
+                if (target.mode() == Mode.EXCLUSIVE) {
+                    node.exclusiveQueueBelow = changed(node.edit, node.exclusiveQueueBelow);
+                } else {
+                    node.sharedQueueBelow = changed(node.edit, node.sharedQueueBelow);
+                }
             }
 
-            private OrderedMap<Place, Target> change(Edit edit, OrderedMap<Place, Target> line) {
+            private OrderedMap<Place, Target> changed(Edit edit, OrderedMap<Place, Target> line) {
                 return ends ? line.remove(edit, place) : line.put(edit, place, target);
             }
         }
@@ -127,34 +113,58 @@ record LockNode(
 
     /** The tree from here on after the step; null if nothing is left of it. */
     static @Nullable LockNode apply(Edit edit, @Nullable LockNode node, Step step) {
-        return apply(
-                edit, node == null ? EMPTY : node, step, step.target().path().sections(), 0);
+        return apply(edit, node, step, 0);
     }
 
-    private static @Nullable LockNode apply(Edit edit, LockNode node, Step step, List<String> sections, int depth) {
-        LockNode changed;
-        if (depth == sections.size()) {
-            changed = step.at(edit, node);
+    private static @Nullable LockNode apply(Edit edit, @Nullable LockNode node, Step step, int depth) {
+        LockNode own = node == null ? new LockNode(edit) : node.own(edit);
+        AbsolutePath path = step.target().path();
+        if (depth == path.depth()) {
+            step.changeAt(own);
         } else {
-            String section = sections.get(depth);
-            LockNode child = node.children.get(section);
-            LockNode after = apply(edit, child == null ? EMPTY : child, step, sections, depth + 1);
-            OrderedMap<String, LockNode> children =
-                    after == null ? node.children.remove(edit, section) : node.children.put(edit, section, after);
-            changed = step.above(edit, node.withChildren(children));
+            own.children = own.children.update(edit, path.section(depth), child -> apply(edit, child, step, depth + 1));
+            step.changeAbove(own);
         }
-        return changed.isEmpty() ? null : changed;
-    }
-
-    private LockNode withChildren(OrderedMap<String, LockNode> children) {
-        return children == this.children
-                ? this
-                : new LockNode(
-                        held, queue, exclusiveBelow, sharedBelow, exclusiveQueueBelow, sharedQueueBelow, children);
+        return own.isEmpty() ? null : own;
     }
 
     private boolean isEmpty() {
         return children.isEmpty() && held.size() == 0 && queue.size() == 0;
+    }
+
+    /** The leases that hold a target here; the EXCLUSIVE ones all have the same owner. */
+    ByKind<LeaseId, Owner> held() {
+        return held;
+    }
+
+    /** The waiting requests that ask for a target here, in order of arrival. */
+    ByKind<Long, Target> queue() {
+        return queue;
+    }
+
+    /** How many EXCLUSIVE targets are held below, at any depth. */
+    int exclusiveBelow() {
+        return exclusiveBelow;
+    }
+
+    /** How many SHARED ones. */
+    int sharedBelow() {
+        return sharedBelow;
+    }
+
+    /** The EXCLUSIVE targets that are waited for below, at any depth, in order of arrival. */
+    OrderedMap<Place, Target> exclusiveQueueBelow() {
+        return exclusiveQueueBelow;
+    }
+
+    /** The SHARED ones. */
+    OrderedMap<Place, Target> sharedQueueBelow() {
+        return sharedQueueBelow;
+    }
+
+    /** The nodes below, by section. */
+    OrderedMap<String, LockNode> children() {
+        return children;
     }
 
     /** How many targets are held below that conflict with the mode. */

@@ -129,9 +129,7 @@ public final class LockTrace {
         LockNode root = locks.tree(request.namespace());
         for (Target target : request.targets()) {
             Conflicts.held(root, target, (id, owner) -> {
-                if (found.size() < max
-                        && !owner.equals(request.owner())
-                        && found.stream().noneMatch(o -> isLease(o, id))) {
+                if (found.size() < max && !owner.equals(request.owner()) && !isFound(found, locks.byId(id), null)) {
                     Lease lease = locks.byId(id);
                     found.add(new Obstacle(lease, null, conflicting(lease.targets(), target)));
                 }
@@ -142,9 +140,7 @@ public final class LockTrace {
         for (Target target : request.targets()) {
             Conflicts.waiting(root, target, request.arrival(), arrival -> {
                 WaitingRequest earlier = locks.byArrival(arrival);
-                if (found.size() < max
-                        && found.stream().noneMatch(o -> earlier.equals(o.request))
-                        && locks.isBehind(request, arrival, search)) {
+                if (found.size() < max && !isFound(found, null, earlier) && locks.isBehind(request, arrival, search)) {
                     found.add(new Obstacle(null, earlier, conflicting(earlier.targets(), target)));
                 }
                 return found.size() < max;
@@ -163,12 +159,23 @@ public final class LockTrace {
         return found;
     }
 
-    private static boolean isLease(Obstacle obstacle, LeaseId id) {
-        return obstacle.lease != null && obstacle.lease.id().equals(id);
+    @SuppressWarnings("ReferenceEquality") // the state has each of them once
+    private static boolean isFound(List<Obstacle> found, @Nullable Lease lease, @Nullable WaitingRequest request) {
+        for (Obstacle obstacle : found) {
+            if (obstacle.lease == lease && obstacle.request == request) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static Target conflicting(List<Target> targets, Target with) {
-        return targets.stream().filter(with::conflictsWith).findFirst().orElseThrow();
+        for (Target target : targets) {
+            if (with.conflictsWith(target)) {
+                return target;
+            }
+        }
+        throw new IllegalStateException("none of " + targets + " conflicts with " + with);
     }
 
     /**

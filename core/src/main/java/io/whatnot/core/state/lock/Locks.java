@@ -9,7 +9,6 @@ import io.whatnot.core.state.lock.LockNode.Place;
 import io.whatnot.core.state.map.Edit;
 import io.whatnot.core.state.map.OrderedMap;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -36,15 +35,21 @@ public final class Locks {
     private static final long LEASE_BYTES = 500;
 
     private static final long TARGET_BYTES = 500;
+    private static final OrderedMap<LeaseId, Boolean> NO_LEASES = OrderedMap.empty();
 
     private final Edit edit;
     private final Pools pools;
     private OrderedMap<String, LockNode> trees;
     private OrderedMap<LeaseId, Lease> leases;
-    private OrderedMap<InNamespace, Boolean> byNamespace;
+    private OrderedMap<String, OrderedMap<LeaseId, Boolean>> byNamespace;
+    /** What the leases hold, locks and claims, by their owners: so that what an owner holds around a path is found at once. */
+    private OrderedMap<HeldAt, Target> byOwner;
+
     private OrderedMap<Long, WaitingRequest> waiting;
     private OrderedMap<LeaseId, Long> arrivals;
-    private OrderedMap<Owner, OwnerLocks> owners;
+    /** With which request an owner waits. */
+    private OrderedMap<Owner, Long> waitingOwners;
+
     private OrderedMap<Long, Boolean> holdAndWait;
     private OrderedMap<Long, Boolean> heldUpInLine;
     /** The namespaces in which deadlocks are not cut. */
@@ -53,65 +58,31 @@ public final class Locks {
     private long lastArrival;
     private long bytes;
 
-    /**
-     * What an owner has.
-     *
-     * @param leases what it holds
-     * @param targets the locks of these leases by their place, so that those around a path are found without looking at all
-     * @param arrival of the request it waits with; 0 for none
-     */
-    private record OwnerLocks(OrderedMap<LeaseId, Boolean> leases, OrderedMap<HeldAt, Target> targets, long arrival) {
-        static final OwnerLocks NONE = new OwnerLocks(OrderedMap.empty(), OrderedMap.empty(), 0);
-
-        OwnerLocks waitingWith(long request) {
-            return new OwnerLocks(leases, targets, request);
-        }
-
-        OwnerLocks with(Edit edit, Lease lease) {
-            OrderedMap<HeldAt, Target> more = targets;
-            for (Target target : locksOf(lease.targets())) {
-                more = more.put(edit, HeldAt.of(lease, target), target);
-            }
-            return new OwnerLocks(leases.put(edit, lease.id(), true), more, arrival);
-        }
-
-        OwnerLocks without(Edit edit, Lease lease) {
-            OrderedMap<HeldAt, Target> fewer = targets;
-            for (Target target : locksOf(lease.targets())) {
-                fewer = fewer.remove(edit, HeldAt.of(lease, target));
-            }
-            return new OwnerLocks(leases.remove(edit, lease.id()), fewer, arrival);
-        }
-    }
-
-    /** Where a lease holds a lock. Of those at one path the highest token comes first. */
-    private record HeldAt(String namespace, AbsolutePath path, long token, LeaseId lease)
+    /** A target that an owner holds. Of those at one path the highest token comes first. */
+    private record HeldAt(Owner owner, String namespace, AbsolutePath path, long token, LeaseId lease)
             implements Comparable<HeldAt> {
-        private static final Comparator<HeldAt> ORDER = Comparator.comparing(HeldAt::namespace)
-                .thenComparing(HeldAt::path)
-                .thenComparing(HeldAt::token, Comparator.reverseOrder())
-                .thenComparing(HeldAt::lease);
+        private static final LeaseId NO_LEASE = new LeaseId(0, 0);
 
         static HeldAt of(Lease lease, Target target) {
-            return new HeldAt(lease.namespace(), target.path(), lease.token(), lease.id());
+            return new HeldAt(lease.owner(), lease.namespace(), target.path(), lease.token(), lease.id());
         }
 
-        /** Comes before all that is held at a path. */
-        static HeldAt first(String namespace, AbsolutePath path) {
-            return new HeldAt(namespace, path, Long.MAX_VALUE, new LeaseId(0, 0));
+        /** Comes before all that an owner holds. */
+        static HeldAt first(Owner owner) {
+            return first(owner, "", AbsolutePath.ROOT);
+        }
+
+        /** Comes before all that an owner holds at a path. */
+        static HeldAt first(Owner owner, String namespace, AbsolutePath path) {
+            return new HeldAt(owner, namespace, path, Long.MAX_VALUE, NO_LEASE);
         }
 
         @Override
         public int compareTo(HeldAt other) {
-            return ORDER.compare(this, other);
-        }
-    }
-
-    /** A lease, by its namespace. */
-    private record InNamespace(String namespace, LeaseId lease) implements Comparable<InNamespace> {
-        @Override
-        public int compareTo(InNamespace other) {
-            int order = namespace.compareTo(other.namespace);
+            int order = owner.compareTo(other.owner);
+            order = order != 0 ? order : namespace.compareTo(other.namespace);
+            order = order != 0 ? order : path.compareTo(other.path);
+            order = order != 0 ? order : Long.compare(other.token, token);
             return order != 0 ? order : lease.compareTo(other.lease);
         }
     }
@@ -134,7 +105,8 @@ public final class Locks {
         this.byNamespace = OrderedMap.empty();
         this.waiting = OrderedMap.empty();
         this.arrivals = OrderedMap.empty();
-        this.owners = OrderedMap.empty();
+        this.byOwner = OrderedMap.empty();
+        this.waitingOwners = OrderedMap.empty();
         this.holdAndWait = OrderedMap.empty();
         this.heldUpInLine = OrderedMap.empty();
         this.deadlocksStay = OrderedMap.empty();
@@ -149,7 +121,8 @@ public final class Locks {
         this.byNamespace = from.byNamespace;
         this.waiting = from.waiting;
         this.arrivals = from.arrivals;
-        this.owners = from.owners;
+        this.byOwner = from.byOwner;
+        this.waitingOwners = from.waitingOwners;
         this.holdAndWait = from.holdAndWait;
         this.heldUpInLine = from.heldUpInLine;
         this.deadlocksStay = from.deadlocksStay;
@@ -179,9 +152,7 @@ public final class Locks {
         long bytes = LEASE_BYTES + owner.label().length() + label.length();
         for (Target target : targets) {
             AbsolutePath pool = target.pool();
-            bytes += TARGET_BYTES
-                    + target.path().toString().length()
-                    + (pool == null ? 0 : pool.toString().length());
+            bytes += TARGET_BYTES + target.path().length() + (pool == null ? 0 : pool.length());
         }
         return bytes;
     }
@@ -212,9 +183,23 @@ public final class Locks {
         return leases.size();
     }
 
+    /** How many leases a session holds. O(log n). */
+    public int leaseCount(long session) {
+        return countOf(session, leases);
+    }
+
     /** How many requests wait. */
     public int waitingCount() {
         return waiting.size();
+    }
+
+    /** How many requests of a session wait. O(log n). */
+    public int waitingCount(long session) {
+        return countOf(session, arrivals);
+    }
+
+    private static int countOf(long session, OrderedMap<LeaseId, ?> all) {
+        return all.rank(new LeaseId(session + 1, 0)) - all.rank(new LeaseId(session, 0));
     }
 
     /** The number of the latest request that had to wait. */
@@ -238,9 +223,16 @@ public final class Locks {
 
     /** The leases of an owner, by id. */
     public List<Lease> leasesOf(Owner owner) {
-        List<Lease> found = new ArrayList<>();
-        ownerLocks(owner).leases.forEach(held -> found.add(byId(held.key())));
-        return found;
+        Map<LeaseId, Lease> found = new TreeMap<>();
+        Iterator<OrderedMap.Entry<HeldAt, Target>> all = byOwner.iterator(HeldAt.first(owner), true);
+        while (all.hasNext()) {
+            HeldAt held = all.next().key();
+            if (!held.owner.equals(owner)) {
+                break;
+            }
+            found.putIfAbsent(held.lease, byId(held.lease));
+        }
+        return List.copyOf(found.values());
     }
 
     /** The leases of other owners that conflict with one of the targets, by id. */
@@ -273,7 +265,7 @@ public final class Locks {
 
     /** Whether the owner waits with a request already. */
     public boolean isWaiting(Owner owner) {
-        return ownerLocks(owner).arrival != 0;
+        return waitingOwners.containsKey(owner);
     }
 
     // ---- the rule
@@ -299,10 +291,11 @@ public final class Locks {
     }
 
     private boolean isHeldAgainst(@Nullable LockNode root, String namespace, Target target, Owner owner) {
-        Target here = target.scope() == Scope.PREFIX ? new Target(target.path(), Scope.ELEMENT, target.mode()) : target;
-        boolean atOrAbove = !Conflicts.held(root, here, (id, holder) -> holder.equals(owner));
-        if (atOrAbove || target.scope() == Scope.ELEMENT) {
-            return atOrAbove;
+        if (Conflicts.isHeldByAnother(root, target.path(), target.mode(), owner)) {
+            return true;
+        }
+        if (target.scope() == Scope.ELEMENT) {
+            return false;
         }
         LockNode node = Conflicts.find(root, target.path());
         int below = node == null ? 0 : node.heldBelow(target.mode());
@@ -313,14 +306,17 @@ public final class Locks {
     private int ownBelow(String namespace, Target prefix, Owner owner) {
         int own = 0;
         Iterator<OrderedMap.Entry<HeldAt, Target>> held =
-                ownerLocks(owner).targets.iterator(HeldAt.first(namespace, prefix.path()), true);
+                byOwner.iterator(HeldAt.first(owner, namespace, prefix.path()), true);
         while (held.hasNext()) {
             OrderedMap.Entry<HeldAt, Target> next = held.next();
             Target target = next.value();
-            if (!next.key().namespace.equals(namespace) || !target.path().startsWith(prefix.path())) {
+            if (!next.key().owner.equals(owner)
+                    || !next.key().namespace.equals(namespace)
+                    || !target.path().startsWith(prefix.path())) {
                 break;
             }
-            if (target.mode().conflictsWith(prefix.mode())
+            if (!target.isClaim()
+                    && target.mode().conflictsWith(prefix.mode())
                     && target.path().depth() > prefix.path().depth()) {
                 own++;
             }
@@ -339,6 +335,9 @@ public final class Locks {
         }
         if (isHeldAgainst(request.namespace(), request.targets(), request.owner())) {
             return true;
+        }
+        if (waiting.isEmpty()) {
+            return false;
         }
         LockNode root = trees.get(request.namespace());
         WaitSearch search = new WaitSearch(this, request);
@@ -381,13 +380,13 @@ public final class Locks {
     /** Whether an earlier request in a request's way makes it wait: not if it waits for the request's own owner. */
     boolean isBehind(WaitingRequest request, long arrival, WaitSearch search) {
         WaitingRequest earlier = byArrival(arrival);
-        return !earlier.owner().equals(request.owner()) && !(isPerhapsWaitedFor(request) && search.waits(earlier));
+        return !earlier.owner().equals(request.owner()) && !search.waits(earlier);
     }
 
     /** Nobody waits for an owner that holds nothing, but perhaps in line behind another request that it waits with. */
-    private boolean isPerhapsWaitedFor(WaitingRequest request) {
-        OwnerLocks own = ownerLocks(request.owner());
-        return !own.leases.isEmpty() || (own.arrival != 0 && own.arrival != request.arrival());
+    boolean isPerhapsWaitedFor(WaitingRequest request) {
+        Long arrival = waitingOwners.get(request.owner());
+        return (arrival != null && arrival != request.arrival()) || holdsSomething(request.owner());
     }
 
     /**
@@ -396,15 +395,21 @@ public final class Locks {
      * all of them holds something there.
      */
     public long coveringToken(String namespace, List<Target> targets, Owner owner) {
-        OrderedMap<HeldAt, Target> own = ownerLocks(owner).targets;
+        if (!holdsSomething(owner)) {
+            return 0;
+        }
         AbsolutePath first = targets.get(0).path();
         long token = 0;
-        for (int depth = 0; depth <= first.depth() && !own.isEmpty(); depth++) {
+        for (int depth = 0; depth <= first.depth(); depth++) {
             AbsolutePath path = first.ancestor(depth);
-            Iterator<OrderedMap.Entry<HeldAt, Target>> held = own.iterator(HeldAt.first(namespace, path), true);
+            Iterator<OrderedMap.Entry<HeldAt, Target>> held =
+                    byOwner.iterator(HeldAt.first(owner, namespace, path), true);
             while (held.hasNext()) {
                 HeldAt next = held.next().key();
-                if (!next.namespace.equals(namespace) || !next.path.equals(path) || next.token <= token) {
+                if (!next.owner.equals(owner)
+                        || !next.namespace.equals(namespace)
+                        || !next.path.equals(path)
+                        || next.token <= token) {
                     break;
                 }
                 Lease lease = byId(next.lease);
@@ -418,31 +423,26 @@ public final class Locks {
 
     /** The first lease, by id, that another session than the given one holds in a namespace. O(log n). */
     public Optional<Lease> leaseOfAnother(String namespace, long session) {
-        InNamespace all = new InNamespace(namespace, new LeaseId(0, 0));
-        InNamespace behindOwn = new InNamespace(namespace, new LeaseId(session, Long.MAX_VALUE));
-        for (InNamespace from : List.of(all, behindOwn)) {
-            OrderedMap.Entry<InNamespace, Boolean> next = byNamespace.higher(from);
-            if (next == null || !next.key().namespace.equals(namespace)) {
-                return Optional.empty();
-            }
-            if (next.key().lease.session() != session) {
-                return Optional.of(byId(next.key().lease));
-            }
+        OrderedMap<LeaseId, Boolean> here = byNamespace.get(namespace);
+        OrderedMap.Entry<LeaseId, Boolean> first = here == null ? null : here.first();
+        if (here != null && first != null && first.key().session() == session) {
+            first = here.higher(new LeaseId(session, Long.MAX_VALUE));
         }
-        return Optional.empty();
+        return first == null ? Optional.empty() : Optional.of(byId(first.key()));
     }
 
     // ---- changes
 
     /** Adds a lease, or replaces what is known of it. */
     public void grant(Lease lease) {
-        boolean isNew = leases.get(lease.id()) == null;
+        int before = leases.size();
         leases = leases.put(edit, lease.id(), lease);
-        if (isNew) {
-            byNamespace = byNamespace.put(edit, new InNamespace(lease.namespace(), lease.id()), true);
+        if (leases.size() > before) {
+            byNamespace = byNamespace.update(
+                    edit, lease.namespace(), here -> (here == null ? NO_LEASES : here).put(edit, lease.id(), true));
             bytes += bytes(lease.targets(), lease.owner(), lease.label());
             hold(lease, false);
-            setOwner(lease.owner(), ownerLocks(lease.owner()).with(edit, lease));
+            noteHolding(lease.owner());
         }
     }
 
@@ -450,13 +450,18 @@ public final class Locks {
     public void end(Lease lease) {
         hold(lease, true);
         leases = leases.remove(edit, lease.id());
-        byNamespace = byNamespace.remove(edit, new InNamespace(lease.namespace(), lease.id()));
+        byNamespace = byNamespace.update(edit, lease.namespace(), here -> {
+            OrderedMap<LeaseId, Boolean> left = here == null ? NO_LEASES : here.remove(edit, lease.id());
+            return left.isEmpty() ? null : left;
+        });
         bytes -= bytes(lease.targets(), lease.owner(), lease.label());
-        setOwner(lease.owner(), ownerLocks(lease.owner()).without(edit, lease));
+        noteHolding(lease.owner());
     }
 
     private void hold(Lease lease, boolean ends) {
         for (Target target : lease.targets()) {
+            HeldAt held = HeldAt.of(lease, target);
+            byOwner = ends ? byOwner.remove(edit, held) : byOwner.put(edit, held, target);
             if (!target.isClaim()) {
                 step(lease.namespace(), new LockNode.Step.Hold(target, lease.id(), lease.owner(), ends));
             } else if (ends) {
@@ -487,9 +492,11 @@ public final class Locks {
     private void enter(WaitingRequest request) {
         stepAll(request, false);
         bytes += bytes(request.targets(), request.owner(), request.label());
-        waiting = waiting.put(edit, request.arrival(), request);
-        arrivals = arrivals.put(edit, request.id(), request.arrival());
-        setOwner(request.owner(), ownerLocks(request.owner()).waitingWith(request.arrival()));
+        Long arrival = request.arrival(); // one object for all three
+        waiting = waiting.put(edit, arrival, request);
+        arrivals = arrivals.put(edit, request.id(), arrival);
+        waitingOwners = waitingOwners.put(edit, request.owner(), arrival);
+        noteHolding(request.owner());
     }
 
     /** Takes a request out of line. */
@@ -500,7 +507,7 @@ public final class Locks {
         arrivals = arrivals.remove(edit, request.id());
         holdAndWait = holdAndWait.remove(edit, request.arrival());
         heldUpInLine = heldUpInLine.remove(edit, request.arrival());
-        setOwner(request.owner(), ownerLocks(request.owner()).waitingWith(0));
+        waitingOwners = waitingOwners.remove(edit, request.owner());
     }
 
     private void stepAll(WaitingRequest request, boolean ends) {
@@ -521,19 +528,16 @@ public final class Locks {
     }
 
     private void step(String namespace, LockNode.Step step) {
-        LockNode root = LockNode.apply(edit, trees.get(namespace), step);
-        trees = root == null ? trees.remove(edit, namespace) : trees.put(edit, namespace, root);
+        trees = trees.update(edit, namespace, root -> LockNode.apply(edit, root, step));
     }
 
-    private void setOwner(Owner owner, OwnerLocks locks) {
-        owners = locks.leases.isEmpty() && locks.arrival == 0
-                ? owners.remove(edit, owner)
-                : owners.put(edit, owner, locks);
-        if (locks.arrival != 0) {
-            holdAndWait = locks.leases.isEmpty()
-                    ? holdAndWait.remove(edit, locks.arrival)
-                    : holdAndWait.put(edit, locks.arrival, true);
-            noteWhatHoldsUp(byArrival(locks.arrival));
+    /** Notes whether an owner that waits holds something. */
+    private void noteHolding(Owner owner) {
+        Long arrival = waitingOwners.get(owner);
+        if (arrival != null) {
+            holdAndWait =
+                    holdsSomething(owner) ? holdAndWait.put(edit, arrival, true) : holdAndWait.remove(edit, arrival);
+            noteWhatHoldsUp(byArrival(arrival));
         }
     }
 
@@ -573,28 +577,36 @@ public final class Locks {
                                 Conflicts.isAwaitedAfter(tree(request.namespace()), target, request.arrival()));
     }
 
+    /**
+     * Whether somebody waits for what an owner holds, or may: that matters only to those whom the line alone holds up, so no
+     * more is looked at than there are of those.
+     */
     private boolean isWaitedFor(Owner owner) {
-        for (OrderedMap.Entry<LeaseId, Boolean> held : ownerLocks(owner).leases) {
-            Lease lease = byId(held.key());
-            LockNode root = trees.get(lease.namespace());
-            if (lease.isClaim()) {
-                Pools.Pool pool = pools.of(lease.namespace(), lease.targets().get(0));
-                if (pool.isOfOne() && !pool.queue().isEmpty()) {
-                    return true;
-                }
-                continue;
+        int looksMax = heldUpInLine.size();
+        int looks = 0;
+        Iterator<OrderedMap.Entry<HeldAt, Target>> all = byOwner.iterator(HeldAt.first(owner), true);
+        while (all.hasNext()) {
+            OrderedMap.Entry<HeldAt, Target> held = all.next();
+            if (!held.key().owner.equals(owner)) {
+                return false;
             }
-            for (Target target : lease.targets()) {
-                if (!Conflicts.waiting(
-                        root,
-                        target,
-                        WaitingRequest.NOT_ARRIVED,
-                        arrival -> byArrival(arrival).owner().equals(owner))) {
-                    return true;
-                }
+            if (++looks > looksMax || isWaitedFor(owner, held.key().namespace, held.value())) {
+                return true;
             }
         }
         return false;
+    }
+
+    private boolean isWaitedFor(Owner owner, String namespace, Target held) {
+        if (held.isClaim()) {
+            Pools.Pool pool = pools.of(namespace, held);
+            return pool.isOfOne() && !pool.queue().isEmpty();
+        }
+        return !Conflicts.waiting(
+                trees.get(namespace),
+                held,
+                WaitingRequest.NOT_ARRIVED,
+                arrival -> byArrival(arrival).owner().equals(owner));
     }
 
     // ---- for the searches of this package
@@ -625,14 +637,15 @@ public final class Locks {
     }
 
     boolean holdsSomething(Owner owner) {
-        return !ownerLocks(owner).leases.isEmpty();
+        OrderedMap.Entry<HeldAt, Target> first = byOwner.higher(HeldAt.first(owner));
+        return first != null && first.key().owner.equals(owner);
     }
 
     /** The request the owner waits with, or null. */
     @Nullable
     WaitingRequest waitingOf(Owner owner) {
-        long arrival = ownerLocks(owner).arrival;
-        return arrival == 0 ? null : waiting.get(arrival);
+        Long arrival = waitingOwners.get(owner);
+        return arrival == null ? null : waiting.get(arrival);
     }
 
     /** The waiting requests whose owners hold something. */
@@ -664,10 +677,5 @@ public final class Locks {
             throw new IllegalStateException("no lease " + id + " is held");
         }
         return lease;
-    }
-
-    private OwnerLocks ownerLocks(Owner owner) {
-        OwnerLocks locks = owners.get(owner);
-        return locks == null ? OwnerLocks.NONE : locks;
     }
 }

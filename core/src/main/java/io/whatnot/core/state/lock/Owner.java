@@ -17,6 +17,20 @@ public record Owner(long session, String label, long sequence) implements Compar
                 : new Owner(request.session(), request.owner(), 0);
     }
 
+    /** Written out, as is the hash: a command asks for it several times, and what a record has by itself takes longer. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Owner owner
+                && session == owner.session
+                && sequence == owner.sequence
+                && label.equals(owner.label);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * (31 * Long.hashCode(session) + Long.hashCode(sequence)) + label.hashCode();
+    }
+
     @Override
     public int compareTo(Owner other) {
         int order = Long.compare(session, other.session);

@@ -5,6 +5,7 @@ import io.whatnot.core.state.lock.LockNode.Place;
 import io.whatnot.core.state.map.OrderedMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.Iterator;
@@ -35,21 +36,26 @@ final class WaitSearch {
     static final int STEPS_MAX = 200_000;
 
     private final Locks locks;
+    private final WaitingRequest asked;
     private final Owner goal;
     private final long before;
-    private final Map<Long, Node> nodes = new TreeMap<>();
+    // Most searches find at once that there is nothing to search for, and need none of these.
+    private Map<Long, Node> nodes = Collections.emptyMap();
     /** By owner, those that wait for something it holds. */
-    private final Map<Owner, List<Node>> waitingForHeld = new TreeMap<>();
+    private Map<Owner, List<Node>> waitingForHeld = Collections.emptyMap();
     /** Those whose line is found but not settled. */
-    private final List<Node> unsettled = new ArrayList<>();
+    private List<Node> unsettled = List.of();
     /** Those that wait for the goal, as far as is known. */
-    private final Set<Long> waiters = new TreeSet<>();
+    private Set<Long> waiters = Collections.emptySet();
 
     private int steps;
+    /** Whether there is anything to find; null before the first question. */
+    private @Nullable Boolean isWorthwhile;
 
     /** A search for those that wait for a request's owner, by held edges and the line edges of what arrived before it. */
     WaitSearch(Locks locks, WaitingRequest request) {
         this.locks = locks;
+        this.asked = request;
         this.goal = request.owner();
         this.before = request.arrival();
     }
@@ -74,6 +80,18 @@ final class WaitSearch {
 
     /** Whether a request that waits does so for the goal. */
     boolean waits(WaitingRequest request) {
+        if (isWorthwhile == null) {
+            isWorthwhile = locks.isPerhapsWaitedFor(asked);
+        }
+        if (isWorthwhile && nodes.isEmpty()) {
+            nodes = new TreeMap<>();
+            waitingForHeld = new TreeMap<>();
+            unsettled = new ArrayList<>();
+            waiters = new TreeSet<>();
+        }
+        if (!isWorthwhile) {
+            return false;
+        }
         Node from = node(request);
         if (waitsByWhatIsHeld(from)) {
             waiters.add(from.arrival());

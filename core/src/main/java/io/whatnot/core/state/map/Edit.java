@@ -12,7 +12,8 @@ public final class Edit {
         closed = true;
     }
 
-    void requireOpen() {
+    /** Fails if the right has ended: to be asked before anything is changed in place. */
+    public void requireOpen() {
         if (closed) {
             throw new IllegalStateException("this edit is closed: what was made under it is published");
         }

@@ -1,12 +1,11 @@
 package io.whatnot.core.state.map;
 
-import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.ConcurrentModificationException;
-import java.util.Deque;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> {
     private static final int ITEMS_MAX = 32;
     private static final int ITEMS_MIN = 8;
+    private static final OrderedMap<?, ?> EMPTY = new OrderedMap<>(Comparator.<Integer>naturalOrder(), null, null);
+    private static final Node EMPTY_LEAF = new Node(null, true);
+    private static final Node[] NO_NODES = {};
+    private static final int[] NO_POSITIONS = {};
 
     private final Comparator<? super K> order;
     private final @Nullable Edit edit;
@@ -47,8 +50,9 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
     public record Entry<K, V>(K key, V value) {}
 
     /** An empty map of keys in their natural order. */
+    @SuppressWarnings("unchecked") // it has no keys and no values, and a change makes a map of its own
     public static <K extends Comparable<? super K>, V> OrderedMap<K, V> empty() {
-        return new OrderedMap<>(Comparator.naturalOrder(), null, null);
+        return (OrderedMap<K, V>) EMPTY;
     }
 
     /** An empty map of keys in that order. */
@@ -104,20 +108,27 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
 
     /** The first entry, or null. */
     public @Nullable Entry<K, V> first() {
-        Node node = root;
-        if (node == null) {
-            return null;
-        }
-        while (!node.leaf) {
-            node = node.child(0);
-        }
-        return entry(node, 0);
+        return root == null ? null : entry(firstLeaf(root), 0);
     }
 
     /** The first entry behind that key, which need not be there; or null. */
     public @Nullable Entry<K, V> higher(K key) {
-        Iterator<Entry<K, V>> behind = iterator(key, false);
-        return behind.hasNext() ? behind.next() : null;
+        Node node = root;
+        if (node == null) {
+            return null;
+        }
+        Node behind = null;
+        while (!node.leaf) {
+            int at = childOf(node, key);
+            behind = at + 1 < node.count ? node.child(at + 1) : behind;
+            node = node.child(at);
+        }
+        int found = search(node, key);
+        int at = found < 0 ? -found - 1 : found + 1;
+        if (at < node.count) {
+            return entry(node, at);
+        }
+        return behind == null ? null : entry(firstLeaf(behind), 0);
     }
 
     @Override
@@ -130,34 +141,38 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
         return new Walk(from, inclusive);
     }
 
-    /** The map with that key set to that value: this very map if it is {@code edit}'s own. */
+    /** The map with that key set to that value: this very map if it is {@code edit}'s own, or has the value already. */
     public OrderedMap<K, V> put(Edit edit, K key, V value) {
-        edit.requireOpen();
-        Node top = root;
-        if (top == null) {
-            top = new Node(edit, true);
-            insertAt(top, 0, key, value);
-        } else {
-            top = put(edit, top, key, value);
-            if (top.count > ITEMS_MAX) {
-                Node left = top;
-                Node right = split(edit, left);
-                top = new Node(edit, false);
-                insertAt(top, 0, left.keys[0], left);
-                insertAt(top, 1, right.keys[0], right);
-                top.weight = left.weight + right.weight;
-            }
-        }
-        return with(edit, top);
+        return change(edit, key, value, null);
     }
 
     /** The map without that key: this very map if the key is not there or the map is {@code edit}'s own. */
     public OrderedMap<K, V> remove(Edit edit, K key) {
+        return change(edit, key, null, null);
+    }
+
+    /**
+     * The map with what a function makes of the value of a key: one search instead of two. The function is given null if the key
+     * is not there, and gives null to have it removed. It must not change this map.
+     */
+    public OrderedMap<K, V> update(Edit edit, K key, UnaryOperator<@Nullable V> update) {
+        return change(edit, key, null, update);
+    }
+
+    private OrderedMap<K, V> change(Edit edit, K key, @Nullable V value, @Nullable UnaryOperator<@Nullable V> update) {
         edit.requireOpen();
-        if (root == null || get(key) == null) {
+        Node top = change(edit, root == null ? EMPTY_LEAF : root, key, value, update);
+        if (top == null) {
             return this;
         }
-        Node top = remove(edit, root, key);
+        if (top.count > ITEMS_MAX) {
+            Node left = top;
+            Node right = split(edit, left, key);
+            top = new Node(edit, false);
+            insertAt(top, 0, left.key(0), left);
+            insertAt(top, 1, right.key(0), right);
+            top.weight = left.weight + right.weight;
+        }
         while (!top.leaf && top.count == 1) {
             top = top.child(0);
         }
@@ -173,45 +188,45 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
         return this;
     }
 
-    /** Puts below a node; what it returns may have one item too many, which its parent splits. */
-    private Node put(Edit edit, Node node, K key, V value) {
-        Node own = node.own(edit);
-        if (own.leaf) {
-            int at = search(own, key);
-            if (at >= 0) {
-                own.items[at] = value;
-            } else {
-                insertAt(own, -at - 1, key, value);
+    /**
+     * Changes a key below a node, to a value or by a function; null if that changes nothing, and then nothing is copied. What it
+     * returns may have an item too many or too few, which is for its parent to settle.
+     */
+    private @Nullable Node change(
+            Edit edit, Node node, K key, @Nullable V value, @Nullable UnaryOperator<@Nullable V> update) {
+        if (node.leaf) {
+            int at = search(node, key);
+            V before = at < 0 ? null : value(node, at);
+            V after = update == null ? value : update.apply(before);
+            if (after == before) {
+                return null;
             }
-            return own;
-        }
-        int at = childOf(own, key);
-        Node before = own.child(at);
-        int weight = before.weight;
-        Node child = put(edit, before, key, value);
-        own.items[at] = child;
-        own.weight += child.weight - weight;
-        if (child.count > ITEMS_MAX) {
-            Node right = split(edit, child);
-            insertAt(own, at + 1, right.keys[0], right);
-        }
-        return own;
-    }
-
-    private Node remove(Edit edit, Node node, K key) {
-        Node own = node.own(edit);
-        if (own.leaf) {
-            removeAt(own, search(own, key));
+            Node own = node.own(edit);
+            if (after == null) {
+                removeAt(own, at);
+            } else if (at < 0) {
+                insertAt(own, -at - 1, key, after);
+            } else {
+                own.setItem(at, after);
+            }
             own.weight = own.count;
             return own;
         }
-        int at = childOf(own, key);
-        Node child = remove(edit, own.child(at), key);
-        own.items[at] = child;
-        own.weight--;
-        if (child.count == 0) {
+        int at = childOf(node, key);
+        int weight = node.child(at).weight;
+        Node child = change(edit, node.child(at), key, value, update);
+        if (child == null) {
+            return null;
+        }
+        Node own = node.own(edit);
+        own.setItem(at, child);
+        own.weight += child.weight - weight;
+        if (child.count > ITEMS_MAX) {
+            Node right = split(edit, child, key);
+            insertAt(own, at + 1, right.key(0), right);
+        } else if (child.count == 0) {
             removeAt(own, at);
-        } else if (child.count < ITEMS_MIN) {
+        } else if (child.count < ITEMS_MIN && child.weight < weight) {
             if (at > 0 && own.child(at - 1).count + child.count <= ITEMS_MAX) {
                 merge(edit, own, at - 1);
             } else if (at + 1 < own.count && own.child(at + 1).count + child.count <= ITEMS_MAX) {
@@ -225,28 +240,29 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
         Node left = parent.child(at).own(edit);
         Node right = parent.child(at + 1);
         left.ensure(left.count + right.count);
-        System.arraycopy(right.keys, 0, left.keys, left.count, right.count);
-        System.arraycopy(right.items, 0, left.items, left.count, right.count);
+        System.arraycopy(right.slots, 0, left.slots, 2 * left.count, 2 * right.count);
         if (!left.leaf) {
             // A node's first key is not kept up to date; as a separator the parent's is the one that holds.
-            left.keys[left.count] = parent.keys[at + 1];
+            left.slots[2 * left.count] = parent.key(at + 1);
         }
         left.count += right.count;
         left.weight += right.weight;
-        parent.items[at] = left;
+        parent.setItem(at, left);
         removeAt(parent, at + 1);
     }
 
-    /** Cuts the upper half off an own node. */
-    private static Node split(Edit edit, Node left) {
+    /**
+     * Cuts the upper half off an own node, or only the key that was just added if it is the last: keys that come in their
+     * order then fill their nodes.
+     */
+    private static Node split(Edit edit, Node left, Object added) {
         Node right = new Node(edit, left.leaf);
-        int keep = left.count / 2;
+        boolean isAppended = left.leaf && added.equals(left.key(left.count - 1));
+        int keep = isAppended ? left.count - 1 : left.count / 2;
         int moved = left.count - keep;
         right.ensure(moved);
-        System.arraycopy(left.keys, keep, right.keys, 0, moved);
-        System.arraycopy(left.items, keep, right.items, 0, moved);
-        Arrays.fill(left.keys, keep, left.count, null);
-        Arrays.fill(left.items, keep, left.count, null);
+        System.arraycopy(left.slots, 2 * keep, right.slots, 0, 2 * moved);
+        Arrays.fill(left.slots, 2 * keep, 2 * left.count, null);
         left.count = keep;
         right.count = moved;
         right.weigh();
@@ -256,10 +272,9 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
 
     private static void insertAt(Node node, int at, @Nullable Object key, @Nullable Object item) {
         node.ensure(node.count + 1);
-        System.arraycopy(node.keys, at, node.keys, at + 1, node.count - at);
-        System.arraycopy(node.items, at, node.items, at + 1, node.count - at);
-        node.keys[at] = key;
-        node.items[at] = item;
+        System.arraycopy(node.slots, 2 * at, node.slots, 2 * at + 2, 2 * (node.count - at));
+        node.slots[2 * at] = key;
+        node.slots[2 * at + 1] = item;
         node.count++;
         if (node.leaf) {
             node.weight = node.count;
@@ -267,35 +282,40 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
     }
 
     private static void removeAt(Node node, int at) {
-        System.arraycopy(node.keys, at + 1, node.keys, at, node.count - at - 1);
-        System.arraycopy(node.items, at + 1, node.items, at, node.count - at - 1);
+        System.arraycopy(node.slots, 2 * at + 2, node.slots, 2 * at, 2 * (node.count - at - 1));
         node.count--;
-        node.keys[node.count] = null;
-        node.items[node.count] = null;
+        node.slots[2 * node.count] = null;
+        node.slots[2 * node.count + 1] = null;
+    }
+
+    private static Node firstLeaf(Node top) {
+        Node node = top;
+        while (!node.leaf) {
+            node = node.child(0);
+        }
+        return node;
     }
 
     /** Which child has the key: the last whose first key is not above it, else the first. */
     private int childOf(Node node, K key) {
-        int low = 1;
-        int high = node.count;
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (order.compare(key(node, middle), key) <= 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low - 1;
+        int at = search(node, key, 1);
+        return at < 0 ? -at - 2 : at;
     }
 
     /** Where a leaf has the key, or -1 minus where it belongs. */
     private int search(Node leaf, K key) {
-        int low = 0;
-        int high = leaf.count;
+        return search(leaf, key, 0);
+    }
+
+    private int search(Node node, K key, int from) {
+        if (key instanceof Long number && order == EMPTY.order) {
+            return searchNumber(node, number, from);
+        }
+        int low = from;
+        int high = node.count;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            int compared = order.compare(key(leaf, middle), key);
+            int compared = order.compare(key(node, middle), key);
             if (compared == 0) {
                 return middle;
             }
@@ -308,14 +328,34 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
         return -low - 1;
     }
 
+    /** The same for numbers, which many maps go by: they are compared without asking the order, for a third of the time. */
+    @SuppressWarnings("NullAway") // below count, keys are there
+    private static int searchNumber(Node node, long number, int from) {
+        int low = from;
+        int high = node.count;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            long found = (Long) node.key(middle);
+            if (found == number) {
+                return middle;
+            }
+            if (found < number) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return -low - 1;
+    }
+
     @SuppressWarnings({"unchecked", "NullAway"}) // below count, keys are there, and are K
     private K key(Node node, int at) {
-        return (K) node.keys[at];
+        return (K) node.key(at);
     }
 
     @SuppressWarnings({"unchecked", "NullAway"}) // below count, a leaf's items are there, and are V
     private V value(Node leaf, int at) {
-        return (V) leaf.items[at];
+        return (V) leaf.slots[2 * at + 1];
     }
 
     private Entry<K, V> entry(Node leaf, int at) {
@@ -336,47 +376,56 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
 
     /** A leaf's items are values, an inner node's are nodes, each behind a key not above any of its keys. */
     private static final class Node {
+        private static final int SLOTS_MAX = 2 * (ITEMS_MAX + 1);
+
         final @Nullable Edit edit;
         final boolean leaf;
 
+        /** Each key and, next to it, its item. */
         @Nullable
-        Object[] keys = new @Nullable Object[4];
-
-        @Nullable
-        Object[] items = new @Nullable Object[4];
+        Object[] slots;
 
         int count;
         /** How many keys there are in all the leaves below. */
         int weight;
 
         Node(@Nullable Edit edit, boolean leaf) {
+            this(edit, leaf, new @Nullable Object[2]);
+        }
+
+        private Node(@Nullable Edit edit, boolean leaf, @Nullable Object[] slots) {
             this.edit = edit;
             this.leaf = leaf;
+            this.slots = slots;
         }
 
         Node own(Edit edit) {
             if (this.edit == edit) {
                 return this;
             }
-            Node copy = new Node(edit, leaf);
-            int room = Math.min(ITEMS_MAX + 1, count + 2);
-            copy.keys = Arrays.copyOf(keys, room);
-            copy.items = Arrays.copyOf(items, room);
+            Node copy = new Node(edit, leaf, Arrays.copyOf(slots, Math.min(SLOTS_MAX, 2 * count + 2)));
             copy.count = count;
             copy.weight = weight;
             return copy;
         }
 
+        @Nullable
+        Object key(int at) {
+            return slots[2 * at];
+        }
+
+        void setItem(int at, @Nullable Object item) {
+            slots[2 * at + 1] = item;
+        }
+
         @SuppressWarnings("NullAway") // below count, items are there
         Node child(int at) {
-            return (Node) items[at];
+            return (Node) slots[2 * at + 1];
         }
 
         void ensure(int room) {
-            if (keys.length < room) {
-                int length = Math.min(ITEMS_MAX + 1, Math.max(room, keys.length * 2));
-                keys = Arrays.copyOf(keys, length);
-                items = Arrays.copyOf(items, length);
+            if (slots.length < 2 * room) {
+                slots = Arrays.copyOf(slots, Math.min(SLOTS_MAX, Math.max(2 * room, 2 * slots.length)));
             }
         }
 
@@ -392,8 +441,11 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
     }
 
     private final class Walk implements Iterator<Entry<K, V>> {
-        private final Deque<Node> nodes = new ArrayDeque<>();
-        private final Deque<Integer> positions = new ArrayDeque<>();
+        /** The inner nodes on the way to the leaf, and which child the way goes through; none in a small map. */
+        private Node[] nodes = NO_NODES;
+
+        private int[] positions = NO_POSITIONS;
+        private int depth;
         private final int changesAtStart = changes;
         private @Nullable Node leaf;
         private int at;
@@ -405,8 +457,7 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
             }
             while (!node.leaf) {
                 int child = from == null ? 0 : childOf(node, from);
-                nodes.push(node);
-                positions.push(child);
+                push(node, child);
                 node = node.child(child);
             }
             leaf = node;
@@ -417,26 +468,33 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
             settle();
         }
 
+        private void push(Node node, int position) {
+            if (depth == nodes.length) {
+                nodes = Arrays.copyOf(nodes, depth + 4);
+                positions = Arrays.copyOf(positions, depth + 4);
+            }
+            nodes[depth] = node;
+            positions[depth++] = position;
+        }
+
         /** Goes on to the next leaf when this one is done. */
         private void settle() {
             while (leaf != null && at == leaf.count) {
                 leaf = null;
                 at = 0;
-                while (!nodes.isEmpty()) {
-                    int next = positions.pop() + 1;
-                    Node parent = nodes.element();
-                    if (next < parent.count) {
-                        positions.push(next);
-                        Node node = parent.child(next);
-                        while (!node.leaf) {
-                            nodes.push(node);
-                            positions.push(0);
-                            node = node.child(0);
-                        }
-                        leaf = node;
-                        break;
+                while (depth > 0 && leaf == null) {
+                    Node parent = nodes[depth - 1];
+                    int next = ++positions[depth - 1];
+                    if (next == parent.count) {
+                        depth--;
+                        continue;
                     }
-                    nodes.pop();
+                    Node node = parent.child(next);
+                    while (!node.leaf) {
+                        push(node, 0);
+                        node = node.child(0);
+                    }
+                    leaf = node;
                 }
             }
         }

@@ -4,39 +4,34 @@ import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Secret;
+import io.whatnot.core.state.map.Edit;
 import io.whatnot.core.state.map.OrderedMap;
 
 /**
  * A client's presence.
  *
- * @param id the revision it was opened at
- * @param secret what its client opened it with
- * @param name what its client calls itself
- * @param ttlMillis how long it outlives its last heartbeat
- * @param deadlineMillis when it ends, in cluster time
- * @param mark the lowest sequence its client has no answer to, as far as it has said
- * @param answers the answers kept, by sequence
- * @param answerBytes about how much memory they take
- * @param ends what became of its waits and leases that ended by no wish of its client, by sequence, until it knows
- * @param endBytes about how much memory they take
- * @param ephemerals the elements that end with it
- * @param owned how much it owns: targets of leases and waiting requests, and ephemeral elements
+ * <p>Only {@link Sessions} changes it, and in place only under the edit that it was made under. In a published state it never
+ * changes.
  */
-public record Session(
-        long id,
-        Secret secret,
-        String name,
-        long ttlMillis,
-        long deadlineMillis,
-        long mark,
-        OrderedMap<Long, Result> answers,
-        long answerBytes,
-        OrderedMap<Long, End> ends,
-        long endBytes,
-        OrderedMap<Ephemeral, Boolean> ephemerals,
-        int owned) {
+public final class Session {
     /** What a session takes besides texts and answers: about. */
-    private static final long SESSION_BYTES = 600;
+    static final long SESSION_BYTES = 600;
+
+    private final Edit edit;
+    private final Secret secret;
+    private final long ttlMillis;
+
+    private Actor actor;
+    long deadlineMillis;
+    long mark;
+    OrderedMap<Long, Result> answers;
+    long answerBytes;
+    OrderedMap<Long, End> ends;
+    long endBytes;
+    OrderedMap<Ephemeral, Boolean> ephemerals;
+    int owned;
+    /** No answer, end, lease or waiting request of a higher sequence is known. */
+    long latest;
 
     /**
      * What became of a wait or a lease.
@@ -63,103 +58,111 @@ public record Session(
     }
 
     /** A new session. */
-    public static Session opened(long id, Secret secret, String name, long ttlMillis, long deadlineMillis) {
-        return new Session(
-                id,
-                secret,
-                name,
-                ttlMillis,
-                deadlineMillis,
-                0,
-                OrderedMap.empty(),
-                0,
-                OrderedMap.empty(),
-                0,
-                OrderedMap.empty(),
-                0);
+    Session(Edit edit, Actor actor, Secret secret, long ttlMillis, long deadlineMillis) {
+        this.edit = edit;
+        this.actor = actor;
+        this.secret = secret;
+        this.ttlMillis = ttlMillis;
+        this.deadlineMillis = deadlineMillis;
+        this.answers = OrderedMap.empty();
+        this.ends = OrderedMap.empty();
+        this.ephemerals = OrderedMap.empty();
     }
 
-    /** About how much memory it takes, without what it holds, waits for and has registered; the same on all nodes. */
-    public long bytes() {
-        // No size of a map: within an entry those are edited in place, also in the record as it was before.
-        return SESSION_BYTES + name.length() + answerBytes + endBytes;
+    /** This session if it may be changed in place under that edit, or else a copy that may be. */
+    Session own(Edit edit) {
+        if (this.edit == edit) {
+            return this;
+        }
+        Session copy = new Session(edit, actor, secret, ttlMillis, deadlineMillis);
+        copy.mark = mark;
+        copy.answers = answers;
+        copy.answerBytes = answerBytes;
+        copy.ends = ends;
+        copy.endBytes = endBytes;
+        copy.ephemerals = ephemerals;
+        copy.owned = owned;
+        copy.latest = latest;
+        return copy;
+    }
+
+    /** From now on its client acts in that role. */
+    void actAs(String role) {
+        actor = actor.as(role);
+    }
+
+    /** The revision it was opened at. */
+    public long id() {
+        return actor.session();
+    }
+
+    /** What its client opened it with. */
+    public Secret secret() {
+        return secret;
+    }
+
+    /** What its client calls itself. */
+    public String name() {
+        return actor.name();
     }
 
     /** Its client, as events show it. */
     public Actor actor() {
-        return new Actor(name, id);
+        return actor;
     }
 
-    /** The same with another deadline. */
-    public Session withDeadline(long deadlineMillis) {
-        return new Session(
-                id,
-                secret,
-                name,
-                ttlMillis,
-                deadlineMillis,
-                mark,
-                answers,
-                answerBytes,
-                ends,
-                endBytes,
-                ephemerals,
-                owned);
+    /** How long it outlives its last heartbeat. */
+    public long ttlMillis() {
+        return ttlMillis;
     }
 
-    /** The same with other answers. */
-    public Session withAnswers(long mark, OrderedMap<Long, Result> answers, long answerBytes) {
-        return new Session(
-                id,
-                secret,
-                name,
-                ttlMillis,
-                deadlineMillis,
-                mark,
-                answers,
-                answerBytes,
-                ends,
-                endBytes,
-                ephemerals,
-                owned);
+    /** When it ends, in cluster time. */
+    public long deadlineMillis() {
+        return deadlineMillis;
     }
 
-    /** The same with other ends. */
-    public Session withEnds(OrderedMap<Long, End> ends, long endBytes) {
-        return new Session(
-                id,
-                secret,
-                name,
-                ttlMillis,
-                deadlineMillis,
-                mark,
-                answers,
-                answerBytes,
-                ends,
-                endBytes,
-                ephemerals,
-                owned);
+    /** The lowest sequence its client has no answer to, as far as it has said. */
+    public long mark() {
+        return mark;
     }
 
-    /** The same, owning so much more. */
-    public Session owningMore(int more) {
-        return withEphemerals(ephemerals, more);
+    /** The answers kept, by sequence. */
+    public OrderedMap<Long, Result> answers() {
+        return answers;
     }
 
-    /** The same with other ephemeral elements, owning so much more. */
-    public Session withEphemerals(OrderedMap<Ephemeral, Boolean> ephemerals, int more) {
-        return new Session(
-                id,
-                secret,
-                name,
-                ttlMillis,
-                deadlineMillis,
-                mark,
-                answers,
-                answerBytes,
-                ends,
-                endBytes,
-                ephemerals,
-                owned + more);
+    /** About how much memory the answers take. */
+    public long answerBytes() {
+        return answerBytes;
+    }
+
+    /** What became of its waits and leases that ended by no wish of its client, by sequence, until it knows. */
+    public OrderedMap<Long, End> ends() {
+        return ends;
+    }
+
+    /** About how much memory the ends take. */
+    public long endBytes() {
+        return endBytes;
+    }
+
+    /** The elements that end with it. */
+    public OrderedMap<Ephemeral, Boolean> ephemerals() {
+        return ephemerals;
+    }
+
+    /** How much it owns: targets of leases and waiting requests, and ephemeral elements. */
+    public int owned() {
+        return owned;
+    }
+
+    /** About how much memory it takes, without what it holds, waits for and has registered; the same on all nodes. */
+    public long bytes() {
+        return SESSION_BYTES + name().length() + answerBytes + endBytes;
+    }
+
+    @Override
+    public String toString() {
+        return "session " + actor;
     }
 }

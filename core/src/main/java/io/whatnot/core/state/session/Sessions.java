@@ -1,7 +1,9 @@
 package io.whatnot.core.state.session;
 
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Secret;
@@ -9,6 +11,7 @@ import io.whatnot.core.state.map.Edit;
 import io.whatnot.core.state.map.OrderedMap;
 import io.whatnot.core.state.session.Session.End;
 import io.whatnot.core.state.session.Session.Ephemeral;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +22,8 @@ public final class Sessions {
     private OrderedMap<Long, Session> sessions;
     private OrderedMap<Secret, Long> bySecret;
     private long bytes;
+    /** The one that was changed last: a command changes its session several times. */
+    private @Nullable Session last;
 
     /** No session. */
     public Sessions(Edit edit) {
@@ -37,7 +42,7 @@ public final class Sessions {
 
     /** The session of that id, or null. */
     public @Nullable Session get(long id) {
-        return sessions.get(id);
+        return last != null && last.id() == id ? last : sessions.get(id);
     }
 
     /** The session that was opened with that secret, or null. */
@@ -51,6 +56,11 @@ public final class Sessions {
         return sessions;
     }
 
+    /** Those with a higher id, by id. */
+    public Iterator<OrderedMap.Entry<Long, Session>> after(long id) {
+        return sessions.iterator(id, false);
+    }
+
     /** How many there are. */
     public int count() {
         return sessions.size();
@@ -61,22 +71,48 @@ public final class Sessions {
         return bytes;
     }
 
-    /** Adds a session, or replaces what is known of it. */
-    public void put(Session session) {
-        Session before = sessions.get(session.id());
-        if (before == null) {
-            bySecret = bySecret.put(edit, session.secret(), session.id());
-        }
-        bytes += session.bytes() - (before == null ? 0 : before.bytes());
-        sessions = sessions.put(edit, session.id(), session);
+    /** Adds a session. */
+    public Session open(Actor actor, Secret secret, long ttlMillis, long deadlineMillis) {
+        long id = actor.session();
+        Session session = new Session(edit, actor, secret, ttlMillis, deadlineMillis);
+        Long key = id; // one object for both
+        bySecret = bySecret.put(edit, secret, key);
+        sessions = sessions.put(edit, key, session);
+        bytes += session.bytes();
+        return session;
+    }
+
+    /** Moves the deadline of a session. */
+    public void prolong(long id, long deadlineMillis) {
+        editable(id).deadlineMillis = deadlineMillis;
+    }
+
+    /** A session's client has been allowed something by that role: what it does is in this role from now on. */
+    public void actAs(long id, String role) {
+        editable(id).actAs(role);
     }
 
     /** Takes a session away. */
     public void remove(Session session) {
-        Session gone = sessions.get(session.id());
-        bytes -= gone == null ? 0 : gone.bytes();
+        bytes -= require(session.id()).bytes();
+        last = null;
         sessions = sessions.remove(edit, session.id());
         bySecret = bySecret.remove(edit, session.secret());
+    }
+
+    /** A session that may be changed in place. */
+    private Session editable(long id) {
+        edit.requireOpen();
+        if (last != null && last.id() == id) {
+            return last;
+        }
+        Session session = require(id);
+        Session own = session.own(edit);
+        if (own != session) {
+            sessions = sessions.put(edit, id, own);
+        }
+        last = own;
+        return own;
     }
 
     // ---- exactly once
@@ -84,50 +120,63 @@ public final class Sessions {
     /** Forgets what the client says it knows: answers below its mark, and the ends it names. */
     public void acknowledge(Request request) {
         Session session = require(request.session());
-        long mark = Math.max(session.mark(), request.mark());
-        OrderedMap<Long, Result> answers = session.answers();
-        long bytes = session.answerBytes();
-        for (OrderedMap.Entry<Long, Result> first = answers.first();
-                first != null && first.key() < mark;
-                first = answers.first()) {
-            answers = answers.remove(edit, first.key());
-            bytes -= ResultSize.of(first.value());
-        }
-        if (mark != session.mark()) {
-            put(withoutPassedTombstones(session, mark).withAnswers(mark, answers, bytes));
+        if (request.mark() > session.mark) {
+            moveMark(editable(session.id()), request.mark());
         }
         for (long sequence : request.ended()) {
-            if (require(session.id()).ends().containsKey(sequence)) {
+            if (require(session.id()).ends.containsKey(sequence)) {
                 bury(session.id(), sequence);
             }
         }
     }
 
-    /** A tombstone's sequence was at or above the old mark when it was made, and no later mark can have passed it. */
-    private Session withoutPassedTombstones(Session session, long mark) {
-        Session left = session;
-        OrderedMap.Entry<Long, End> end = session.ends().higher(session.mark() - 1);
+    private void moveMark(Session session, long mark) {
+        for (OrderedMap.Entry<Long, Result> first = session.answers.first();
+                first != null && first.key() < mark;
+                first = session.answers.first()) {
+            session.answers = session.answers.remove(edit, first.key());
+            countAnswer(session, -ResultSize.of(first.value()));
+        }
+        // A tombstone's sequence was at or above the old mark when it was made, and no later mark can have passed it.
+        OrderedMap.Entry<Long, End> end = session.ends.isEmpty() ? null : session.ends.higher(session.mark - 1);
         while (end != null && end.key() < mark) {
             if (end.value().tombstone()) {
-                left = withoutEnd(left, end.key());
+                removeEnd(session, end.key());
             }
-            end = left.ends().higher(end.key());
+            end = session.ends.higher(end.key());
         }
-        return left;
+        session.mark = mark;
     }
 
-    private Session withEnd(Session session, long sequence, End end) {
-        Session without = withoutEnd(session, sequence);
-        return without.withEnds(
-                without.ends().put(edit, sequence, end), without.endBytes() + ResultSize.of(end.result()));
+    private void countAnswer(Session session, long more) {
+        session.answerBytes += more;
+        bytes += more;
     }
 
-    private Session withoutEnd(Session session, long sequence) {
-        End end = session.ends().get(sequence);
-        return end == null
-                ? session
-                : session.withEnds(
-                        session.ends().remove(edit, sequence), session.endBytes() - ResultSize.of(end.result()));
+    private void putEnd(Session session, long sequence, End end) {
+        removeEnd(session, sequence);
+        session.ends = session.ends.put(edit, sequence, end);
+        session.latest = Math.max(session.latest, sequence);
+        countEnd(session, ResultSize.of(end.result()));
+    }
+
+    private void removeEnd(Session session, long sequence) {
+        End end = session.ends.get(sequence);
+        if (end != null) {
+            session.ends = session.ends.remove(edit, sequence);
+            countEnd(session, -ResultSize.of(end.result()));
+        }
+    }
+
+    private void countEnd(Session session, long more) {
+        session.endBytes += more;
+        bytes += more;
+    }
+
+    /** Whether nothing can be known of a request: nearly always, and then there is no need to look for what it was answered. */
+    public boolean isNew(Request request) {
+        Session session = require(request.session());
+        return request.sequence() > session.latest && request.sequence() >= session.mark;
     }
 
     /** What the request was answered before, as far as the session knows: an answer kept, an end, or that it is stale. */
@@ -165,25 +214,20 @@ public final class Sessions {
 
     /** Keeps an answer until the client's mark has passed it. */
     public void keep(Request request, Result answer) {
-        Session session = require(request.session());
-        put(session.withAnswers(
-                session.mark(),
-                session.answers().put(edit, request.sequence(), answer),
-                session.answerBytes() + ResultSize.of(answer)));
+        Session session = editable(request.session());
+        session.answers = session.answers.put(edit, request.sequence(), answer);
+        session.latest = Math.max(session.latest, request.sequence());
+        countAnswer(session, ResultSize.of(answer));
     }
 
     /** Notes what became of a wait or lease, until the client knows. */
     public void noteEnd(long session, long sequence, Result result) {
-        Session noted = require(session);
-        put(withEnd(noted, sequence, new End(result, false)));
+        putEnd(editable(session), sequence, new End(result, false));
     }
 
     /** What was noted of an end is no longer true. */
     public void forgetEnd(long session, long sequence) {
-        Session noted = require(session);
-        if (noted.ends().containsKey(sequence)) {
-            put(withoutEnd(noted, sequence));
-        }
+        removeEnd(editable(session), sequence);
     }
 
     /** What was noted of the end of a wait or lease, or null. */
@@ -198,55 +242,63 @@ public final class Sessions {
      * arrived and was answered for good has its answer kept, and needs no refusal.
      */
     public void bury(long session, long sequence) {
-        Session noted = require(session);
+        Session noted = editable(session);
         if (sequence >= noted.mark() && !noted.answers().containsKey(sequence)) {
             Result refusal = new Result.Refused(
                     ErrorCode.STALE_REQUEST,
                     "request " + sequence + " was cancelled, or its lease has ended, and its client knows");
-            put(withEnd(noted, sequence, new End(refusal, true)));
-        } else if (noted.ends().containsKey(sequence)) {
-            put(withoutEnd(noted, sequence));
+            putEnd(noted, sequence, new End(refusal, true));
+        } else {
+            removeEnd(noted, sequence);
         }
     }
 
-    /** Adds a session as an image has it. */
-    public void restore(Session session, long mark, NavigableMap<Long, Result> answers, NavigableMap<Long, End> ends) {
-        OrderedMap<Long, Result> keptAnswers = session.answers();
-        long bytes = 0;
+    /** Adds to a session that was opened anew what an image says of it. */
+    public void restore(long id, long mark, NavigableMap<Long, Result> answers, NavigableMap<Long, End> ends) {
+        Session session = editable(id);
+        session.mark = mark;
         for (Map.Entry<Long, Result> answer : answers.entrySet()) {
-            keptAnswers = keptAnswers.put(edit, answer.getKey(), answer.getValue());
-            bytes += ResultSize.of(answer.getValue());
+            session.answers = session.answers.put(edit, answer.getKey(), answer.getValue());
+            session.latest = Math.max(session.latest, answer.getKey());
+            countAnswer(session, ResultSize.of(answer.getValue()));
         }
-        Session restored = session.withAnswers(mark, keptAnswers, bytes);
         for (Map.Entry<Long, End> end : ends.entrySet()) {
-            restored = withEnd(restored, end.getKey(), end.getValue());
+            putEnd(session, end.getKey(), end.getValue());
         }
-        put(restored);
     }
 
     // ---- what it owns
 
-    /** Counts what a session owns. */
-    public void own(long session, int more) {
-        put(require(session).owningMore(more));
+    /** Counts the targets of a lease or a waiting request that a session owns from now on. */
+    public void own(LeaseId id, int targets) {
+        Session session = editable(id.session());
+        session.owned += targets;
+        session.latest = Math.max(session.latest, id.sequence());
+    }
+
+    /** Counts them no more. */
+    public void disown(LeaseId id, int targets) {
+        editable(id.session()).owned -= targets;
     }
 
     /** Notes that an element ends with a session. */
     public void addEphemeral(long session, String namespace, AbsolutePath path) {
-        Session owner = require(session);
+        Session owner = editable(session);
         Ephemeral ephemeral = new Ephemeral(namespace, path);
-        int more = owner.ephemerals().containsKey(ephemeral) ? 0 : 1;
-        put(owner.withEphemerals(owner.ephemerals().put(edit, ephemeral, true), more));
+        owner.owned += owner.ephemerals.containsKey(ephemeral) ? 0 : 1;
+        owner.ephemerals = owner.ephemerals.put(edit, ephemeral, true);
     }
 
     /** Notes that an element ends with a session no more. */
     public void removeEphemeral(long session, String namespace, AbsolutePath path) {
-        Session owner = require(session);
-        put(owner.withEphemerals(owner.ephemerals().remove(edit, new Ephemeral(namespace, path)), -1));
+        Session owner = editable(session);
+        owner.ephemerals = owner.ephemerals.remove(edit, new Ephemeral(namespace, path));
+        owner.owned--;
     }
 
-    private Session require(long id) {
-        Session session = sessions.get(id);
+    /** The session of that id, which is there. */
+    public Session require(long id) {
+        Session session = get(id);
         if (session == null) {
             throw new IllegalStateException("no session " + id);
         }

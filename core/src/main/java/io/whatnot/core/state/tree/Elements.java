@@ -32,20 +32,37 @@ public final class Elements {
     private static final long EPHEMERAL_BYTES = 150;
 
     private static final Tree UNBORN =
-            new Tree(0, 0, ElementNode.leaf(new Element(Value.NONE, 1, 0, 0, Actor.CLUSTER, 0, 0, 0)));
+            new Tree(new Edit(), "", 0, new Element(Value.NONE, 1, 0, 0, Actor.CLUSTER, 0, 0, 0));
 
     private final Edit edit;
     private OrderedMap<String, Tree> trees;
     private long bytes;
 
-    /**
-     * One namespace's tree.
-     *
-     * @param createRevision when the namespace was made
-     * @param bytes about how much memory it takes
-     * @param root its root, and thereby everything in it
-     */
-    record Tree(long createRevision, long bytes, ElementNode root) {}
+    /** One namespace's tree: changed in place under its own edit, copied under any other. */
+    private static final class Tree {
+        final Edit edit;
+        final String name;
+        final long createRevision;
+        /** About how much memory it takes. */
+        long bytes;
+
+        ElementNode root;
+
+        Tree(Edit edit, String name, long createRevision, Element root) {
+            this.edit = edit;
+            this.name = name;
+            this.createRevision = createRevision;
+            this.root = new ElementNode(edit, root);
+        }
+
+        private Tree(Tree from, Edit edit) {
+            this.edit = edit;
+            this.name = from.name;
+            this.createRevision = from.createRevision;
+            this.bytes = from.bytes;
+            this.root = from.root.own(edit);
+        }
+    }
 
     /**
      * An element and where it is.
@@ -75,6 +92,12 @@ public final class Elements {
         return trees.containsKey(namespace);
     }
 
+    /** The same name; of a namespace that is there the very text that is kept, so that what lives in it need not keep another. */
+    public String sharedName(String namespace) {
+        Tree tree = trees.get(namespace);
+        return tree == null ? namespace : tree.name;
+    }
+
     /** How many namespaces there are. */
     public int namespaceCount() {
         return trees.size();
@@ -100,7 +123,7 @@ public final class Elements {
     /** About how much memory an element takes at a path; the same on all nodes. */
     public static long bytes(AbsolutePath path, Element element) {
         return ELEMENT_BYTES
-                + path.toString().length()
+                + path.length()
                 + element.value().size()
                 + element.value().contentType().length()
                 + (element.ttlMillis() == 0 ? 0 : DEADLINE_BYTES)
@@ -114,12 +137,9 @@ public final class Elements {
 
     /** Adds a namespace in which only the root is registered. */
     public void createNamespace(String namespace, Element root) {
-        set(
-                namespace,
-                new Tree(
-                        root.createRevision(),
-                        NAMESPACE_BYTES + namespace.length() + bytes(AbsolutePath.ROOT, root),
-                        ElementNode.leaf(root)));
+        Tree tree = new Tree(edit, namespace, root.createRevision(), root);
+        trees = trees.put(edit, namespace, tree);
+        count(tree, NAMESPACE_BYTES + namespace.length() + bytes(AbsolutePath.ROOT, root));
     }
 
     /** Takes a namespace away. */
@@ -141,7 +161,7 @@ public final class Elements {
     public Placed closest(String namespace, AbsolutePath path) {
         ElementNode node = tree(namespace).root;
         for (int depth = 0; depth < path.depth(); depth++) {
-            ElementNode child = node.children().get(path.sections().get(depth));
+            ElementNode child = node.children().get(path.section(depth));
             if (child == null) {
                 return new Placed(path.ancestor(depth), node.element());
             }
@@ -165,10 +185,17 @@ public final class Elements {
         return new TreeWalk(tree(namespace).root, path, recursive, after);
     }
 
-    /** The paths that registering {@code path} would register: itself, if it isn't, and its missing ancestors, from the top. */
-    public List<AbsolutePath> missing(String namespace, AbsolutePath path) {
-        List<AbsolutePath> missing = new ArrayList<>();
-        for (int depth = closest(namespace, path).path().depth() + 1; depth <= path.depth(); depth++) {
+    /**
+     * The paths that registering {@code path} would register: itself, if it isn't, and its missing ancestors, from the top.
+     *
+     * @param closest the deepest registered path at or above it
+     */
+    public static List<AbsolutePath> missing(AbsolutePath closest, AbsolutePath path) {
+        if (closest.depth() == path.depth()) {
+            return List.of();
+        }
+        List<AbsolutePath> missing = new ArrayList<>(path.depth() - closest.depth());
+        for (int depth = closest.depth() + 1; depth <= path.depth(); depth++) {
             missing.add(path.ancestor(depth));
         }
         return missing;
@@ -177,8 +204,7 @@ public final class Elements {
     // ---- rules
 
     /** Refuses to register something below an element that ends by itself. */
-    public @Nullable Refused refuseBelowPassing(String namespace, AbsolutePath path) {
-        Placed closest = closest(namespace, path);
+    public static @Nullable Refused refuseBelowPassing(Placed closest, AbsolutePath path) {
         if (!closest.path.equals(path) && closest.element.isPassing()) {
             return new Refused(
                     ErrorCode.HAS_CHILDREN,
@@ -190,11 +216,14 @@ public final class Elements {
 
     /** Refuses to let an element end by itself that has children. */
     public @Nullable Refused refusePassing(String namespace, AbsolutePath path, boolean passing) {
-        if (passing && path.isRoot()) {
+        if (!passing) {
+            return null;
+        }
+        if (path.isRoot()) {
             return new Refused(ErrorCode.INVALID_ARGUMENT, "the root can have no ttl and can't be ephemeral");
         }
         int below = countBelow(namespace, path);
-        if (passing && below > 0) {
+        if (below > 0) {
             return new Refused(
                     ErrorCode.HAS_CHILDREN,
                     path + " has " + below + " elements below it, so it can have no ttl and can't be ephemeral");
@@ -204,6 +233,9 @@ public final class Elements {
 
     /** Refuses if what is at the path does not meet the condition. */
     public @Nullable Refused refuseUnless(Condition condition, String namespace, AbsolutePath path) {
+        if (condition.equals(Condition.NONE)) {
+            return null;
+        }
         Element present = get(namespace, path);
         if (condition.ifAbsent() && present != null) {
             return new Refused(
@@ -241,25 +273,26 @@ public final class Elements {
 
     /** Registers an element whose parent is registered, or replaces what is registered there. */
     public void put(String namespace, AbsolutePath path, Element element) {
-        Tree tree = existing(namespace);
-        Element before = get(namespace, path);
-        long more = bytes(path, element) - (before == null ? 0 : bytes(path, before));
-        ElementNode root = put(tree.root, path.sections(), 0, element);
-        set(namespace, new Tree(tree.createRevision, tree.bytes + more, root));
+        Tree tree = editable(namespace);
+        put(tree, tree.root, path, 0, element);
     }
 
-    private ElementNode put(@Nullable ElementNode node, List<String> sections, int depth, Element element) {
-        if (depth == sections.size()) {
-            return node == null ? ElementNode.leaf(element) : node.with(element);
+    /** Tells whether it was not registered before. */
+    private boolean put(Tree tree, ElementNode node, AbsolutePath path, int depth, Element element) {
+        if (depth == path.depth()) {
+            count(tree, bytes(path, element) - bytes(path, node.element));
+            node.element = element;
+            return false;
         }
-        if (node == null) {
-            throw new IllegalStateException("no parent registered for " + sections);
+        boolean isNew = depth + 1 == path.depth() && node.children.get(path.section(depth)) == null;
+        if (isNew) {
+            count(tree, bytes(path, element));
+            node.children = node.children.put(edit, path.section(depth), new ElementNode(edit, element));
+        } else {
+            isNew = put(tree, node.ownChild(path.section(depth)), path, depth + 1, element);
         }
-        String section = sections.get(depth);
-        ElementNode before = node.children().get(section);
-        int weight = before == null ? 0 : before.weight();
-        ElementNode after = put(before, sections, depth + 1, element);
-        return node.with(node.children().put(edit, section, after), node.below() + after.weight() - weight);
+        node.below += isNew ? 1 : 0;
+        return isNew;
     }
 
     /**
@@ -280,31 +313,24 @@ public final class Elements {
         removed.sort(
                 Comparator.comparing((Placed placed) -> placed.path.depth()).reversed());
 
-        Tree tree = tree(namespace);
-        ElementNode root = path.isRoot()
-                ? tree.root.with(ElementNode.leaf(tree.root.element()).children(), 0)
-                : cut(tree.root, path.sections(), 0, node.weight());
-        long less = 0;
-        for (Placed gone : removed) {
-            less += bytes(gone.path, gone.element);
-        }
-        set(namespace, new Tree(tree.createRevision, tree.bytes - less, root));
-        return removed;
-    }
-
-    private ElementNode cut(ElementNode node, List<String> sections, int depth, int weight) {
-        String section = sections.get(depth);
-        OrderedMap<String, ElementNode> children;
-        if (depth + 1 == sections.size()) {
-            children = node.children().remove(edit, section);
+        Tree tree = editable(namespace);
+        if (path.isRoot()) {
+            tree.root.children = ElementNode.NO_CHILDREN;
+            tree.root.below = 0;
         } else {
-            ElementNode child = node.children().get(section);
-            if (child == null) {
-                throw new IllegalStateException(sections + " is not registered");
+            int weight = node.weight();
+            ElementNode above = tree.root;
+            for (int depth = 0; depth < path.depth() - 1; depth++) {
+                above.below -= weight;
+                above = above.ownChild(path.section(depth));
             }
-            children = node.children().put(edit, section, cut(child, sections, depth + 1, weight));
+            above.below -= weight;
+            above.children = above.children.remove(edit, path.name());
         }
-        return node.with(children, node.below() - weight);
+        for (Placed gone : removed) {
+            count(tree, -bytes(gone.path, gone.element));
+        }
+        return removed;
     }
 
     // ---- activity
@@ -316,32 +342,26 @@ public final class Elements {
      * @param below whether with everything below the path too
      */
     public void noteActivity(String namespace, AbsolutePath path, boolean below, long nowMillis) {
-        Tree tree = trees.get(namespace);
-        if (tree != null) {
-            set(
-                    namespace,
-                    new Tree(tree.createRevision, tree.bytes, active(tree.root, path.sections(), 0, below, nowMillis)));
+        if (!trees.containsKey(namespace)) {
+            return;
         }
-    }
-
-    private ElementNode active(ElementNode node, List<String> sections, int depth, boolean below, long nowMillis) {
-        OrderedMap<String, ElementNode> children = node.children();
-        if (depth == sections.size()) {
-            return node.with(children, nowMillis, below ? nowMillis : node.coveredMillis());
+        ElementNode node = editable(namespace).root;
+        for (int depth = 0; depth < path.depth(); depth++) {
+            node.noteActivity(nowMillis, node.coveredMillis());
+            if (!node.children.containsKey(path.section(depth))) {
+                return;
+            }
+            node = node.ownChild(path.section(depth));
         }
-        ElementNode child = children.get(sections.get(depth));
-        if (child != null) {
-            children = children.put(edit, sections.get(depth), active(child, sections, depth + 1, below, nowMillis));
-        }
-        return node.with(children, nowMillis, node.coveredMillis());
+        node.noteActivity(nowMillis, below ? nowMillis : node.coveredMillis());
     }
 
     /** When somebody last had to do with a registered path or anything below, as far as that was noted. O(depth). */
     public long activeMillis(String namespace, AbsolutePath path) {
         ElementNode node = tree(namespace).root;
         long covered = node.coveredMillis();
-        for (String section : path.sections()) {
-            node = node.children().get(section);
+        for (int depth = 0; depth < path.depth(); depth++) {
+            node = node.children().get(path.section(depth));
             if (node == null) {
                 throw new IllegalStateException(path + " is not registered");
             }
@@ -359,23 +379,11 @@ public final class Elements {
 
     /** Sets what was noted for a registered path, from an image. */
     public void restoreActivity(String namespace, AbsolutePath path, long activeMillis, long coveredMillis) {
-        Tree tree = existing(namespace);
-        ElementNode root = restored(tree.root, path.sections(), 0, activeMillis, coveredMillis);
-        set(namespace, new Tree(tree.createRevision, tree.bytes, root));
-    }
-
-    private ElementNode restored(ElementNode node, List<String> sections, int depth, long active, long covered) {
-        if (depth == sections.size()) {
-            return node.with(node.children(), active, covered);
+        ElementNode node = editable(namespace).root;
+        for (int depth = 0; depth < path.depth(); depth++) {
+            node = node.ownChild(path.section(depth));
         }
-        String section = sections.get(depth);
-        ElementNode child = node.children().get(section);
-        if (child == null) {
-            throw new IllegalStateException(sections + " is not registered");
-        }
-        return node.with(
-                node.children().put(edit, section, restored(child, sections, depth + 1, active, covered)),
-                node.below());
+        node.noteActivity(activeMillis, coveredMillis);
     }
 
     /**
@@ -386,8 +394,8 @@ public final class Elements {
     public boolean findIdle(String namespace, AbsolutePath path, @Nullable AbsolutePath after, IdleSearch search) {
         ElementNode node = tree(namespace).root;
         long covered = node.coveredMillis();
-        for (String section : path.sections()) {
-            node = node.children().get(section);
+        for (int depth = 0; depth < path.depth(); depth++) {
+            node = node.children().get(path.section(depth));
             if (node == null) {
                 return true;
             }
@@ -396,10 +404,9 @@ public final class Elements {
         return search.visit(node, path, after, covered);
     }
 
-    private void set(String namespace, Tree tree) {
-        Tree before = trees.get(namespace);
-        bytes += tree.bytes - (before == null ? 0 : before.bytes);
-        trees = trees.put(edit, namespace, tree);
+    private void count(Tree tree, long more) {
+        tree.bytes += more;
+        bytes += more;
     }
 
     /** A namespace's tree; of one that is not made yet, the tree it would have. */
@@ -408,12 +415,19 @@ public final class Elements {
         return tree == null ? UNBORN : tree;
     }
 
-    private Tree existing(String namespace) {
+    /** The tree of a namespace that is there, to be changed. */
+    private Tree editable(String namespace) {
+        edit.requireOpen();
         Tree tree = trees.get(namespace);
         if (tree == null) {
             throw new IllegalStateException("no namespace " + namespace);
         }
-        return tree;
+        if (tree.edit == edit) {
+            return tree;
+        }
+        Tree own = new Tree(tree, edit);
+        trees = trees.put(edit, namespace, own);
+        return own;
     }
 
     private @Nullable ElementNode node(String namespace, AbsolutePath path) {

@@ -71,7 +71,7 @@ public final class IdleSearch {
         AbsolutePath within = after != null && after.depth() > path.depth() && after.startsWith(path) ? after : null;
         Iterator<OrderedMap.Entry<String, ElementNode>> children = within == null
                 ? node.children().iterator()
-                : node.children().iterator(within.sections().get(path.depth()), within.depth() > path.depth() + 1);
+                : node.children().iterator(within.section(path.depth()), within.depth() > path.depth() + 1);
         int gone = 0;
         while (children.hasNext()) {
             OrderedMap.Entry<String, ElementNode> child = children.next();

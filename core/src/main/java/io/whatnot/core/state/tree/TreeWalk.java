@@ -25,7 +25,7 @@ final class TreeWalk implements Iterator<Elements.Placed> {
         // Down along `after` as far as it is there; each level goes on behind the section that was taken.
         AbsolutePath here = path;
         for (int depth = path.depth(); recursive && depth < after.depth(); depth++) {
-            String section = after.sections().get(depth);
+            String section = after.section(depth);
             levels.push(new Level(here, node.children().iterator(section, false)));
             ElementNode child = node.children().get(section);
             if (child == null) {
@@ -35,7 +35,7 @@ final class TreeWalk implements Iterator<Elements.Placed> {
             node = child;
         }
         if (!recursive && after.depth() > path.depth()) {
-            String section = after.sections().get(path.depth());
+            String section = after.section(path.depth());
             levels.push(new Level(path, node.children().iterator(section, false)));
         } else {
             levels.push(new Level(here, node.children().iterator()));
@@ -44,8 +44,8 @@ final class TreeWalk implements Iterator<Elements.Placed> {
 
     static @Nullable ElementNode find(ElementNode root, AbsolutePath path) {
         ElementNode node = root;
-        for (String section : path.sections()) {
-            node = node.children().get(section);
+        for (int depth = 0; depth < path.depth(); depth++) {
+            node = node.children().get(path.section(depth));
             if (node == null) {
                 return null;
             }

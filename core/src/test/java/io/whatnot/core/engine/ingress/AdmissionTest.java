@@ -1,7 +1,10 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.ingress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.core.engine.Answer;
+import io.whatnot.core.engine.Sinks;
+import io.whatnot.core.engine.VirtualScheduler;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
@@ -85,9 +88,9 @@ class AdmissionTest {
     }
 
     /** In how many milliseconds it may be asked again; 0 if it was let in. */
-    private long retryMillis(Request request, boolean makesRoom) {
+    private long retryMillis(Request request, boolean isPriority) {
         Sinks sinks = new Sinks();
-        admission.admit(term, machine.state(), request, makesRoom, sinks.sink(), underWay::add);
+        admission.admit(term, machine.state(), request, isPriority, sinks.sink(), underWay::add);
         if (sinks.answers.isEmpty()) {
             return 0;
         }

@@ -1,4 +1,4 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.ingress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

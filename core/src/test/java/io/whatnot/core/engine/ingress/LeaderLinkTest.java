@@ -1,8 +1,11 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.ingress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.whatnot.core.engine.Answer;
+import io.whatnot.core.engine.Counters;
+import io.whatnot.core.engine.FakeStream;
 import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.Entry;

@@ -1,8 +1,14 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.ingress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.whatnot.core.engine.Engine;
+import io.whatnot.core.engine.FakeStream;
+import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.engine.ScriptedLog;
+import io.whatnot.core.engine.VirtualScheduler;
+import io.whatnot.core.engine.leader.MemoryLimit;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
@@ -43,7 +49,6 @@ final class RequestHandlerTest {
             new Engine.Options("test", "here:1", 500),
             log,
             new VirtualScheduler(),
-            Runnable::run,
             Runnable::run,
             Runnable::run,
             leader);

@@ -1,7 +1,8 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.core.engine.VirtualScheduler;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 

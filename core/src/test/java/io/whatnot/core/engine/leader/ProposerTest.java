@@ -1,9 +1,18 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.whatnot.core.engine.Answer;
+import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.engine.ScriptedLog;
+import io.whatnot.core.engine.Sinks;
+import io.whatnot.core.engine.VirtualScheduler;
+import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.NamespaceCommand;
+import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
 import java.util.ArrayList;
@@ -29,12 +38,19 @@ class ProposerTest {
         proposer.start(term);
     }
 
+    /** A request of a session; its bytes are a text, by which it is recognized in the log. */
+    private static DecodedRequest request(long session, String text) {
+        return new DecodedRequest(
+                ByteString.copyFromUtf8(text),
+                new Request(session, 1, 1, List.of(), "", new NamespaceCommand.Create("shop")));
+    }
+
     private void submit(String text) {
-        proposer.submit(SENDER, ByteString.copyFromUtf8(text), false, sinks.sink());
+        proposer.submit(request(SENDER, text), false, sinks.sink());
     }
 
     private void makeRoom(String text) {
-        proposer.submit(SENDER, ByteString.copyFromUtf8(text), true, sinks.sink());
+        proposer.submit(request(SENDER, text), true, sinks.sink());
     }
 
     /** The oldest entry under way is applied; each of its requests is answered with the entry's time as revision. */
@@ -82,6 +98,45 @@ class ProposerTest {
     }
 
     @Test
+    void requestsThatComeTogetherShareAnEntry() {
+        lead(1);
+        proposer.gather(() -> {
+            submit("a");
+            submit("b");
+            assertThat(log.underWay).as("nothing goes before the last has come").isEmpty();
+            submit("c");
+        });
+        assertThat(log.underWay)
+                .singleElement()
+                .satisfies(entry -> assertThat(entry.texts()).containsExactly("a", "b", "c"));
+    }
+
+    @Test
+    void requestsThatCameBeforeAFailureAreAppendedAllTheSame() {
+        lead(1);
+        assertThatThrownBy(() -> proposer.gather(() -> {
+                    submit("a");
+                    throw new IllegalStateException("the next request can't be handled");
+                }))
+                .isInstanceOf(IllegalStateException.class);
+        assertThat(log.underWay)
+                .singleElement()
+                .satisfies(entry -> assertThat(entry.texts()).containsExactly("a"));
+        submit("b");
+        assertThat(log.underWay).hasSize(2);
+    }
+
+    @Test
+    void theLeaderAppliesTheRequestsThatItHasDecodedAlready() {
+        lead(1);
+        scheduler.stall(7);
+        submit("a");
+        Entry entry = ((Proposer.Batch) log.underWay.element().context()).entry();
+        assertThat(entry)
+                .isEqualTo(new Entry(1_007, List.of(request(SENDER, "a").request())));
+    }
+
+    @Test
     void anEntryHasSoManyRequestsAtMost() {
         lead(1);
         occupy();
@@ -126,7 +181,7 @@ class ProposerTest {
             submit("storm " + i);
         }
         for (String text : List.of("calm 0", "calm 1")) {
-            proposer.submit(SENDER + 1, ByteString.copyFromUtf8(text), false, sinks.sink());
+            proposer.submit(request(SENDER + 1, text), false, sinks.sink());
         }
         apply();
         assertThat(log.underWay.getLast().texts()).startsWith("storm 0", "calm 0", "storm 1", "calm 1", "storm 2");
@@ -357,11 +412,7 @@ class ProposerTest {
             int thread = t;
             new Thread(() -> {
                         for (int i = 0; i < each; i++) {
-                            concurrent.submit(
-                                    SENDER,
-                                    ByteString.copyFromUtf8(thread + "." + i),
-                                    false,
-                                    answer -> answered.countDown());
+                            concurrent.submit(request(SENDER, thread + "." + i), false, answer -> answered.countDown());
                         }
                     })
                     .start();
@@ -387,8 +438,8 @@ class ProposerTest {
         public void start(Listener listener) {}
 
         @Override
-        public void readIndex(Reader reader) {
-            reader.failed("not here");
+        public void readIndex(ReadIndexCallback callback) {
+            callback.failed("not here");
         }
 
         @Override

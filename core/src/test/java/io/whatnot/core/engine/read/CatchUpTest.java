@@ -1,7 +1,15 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.core.engine.AccessGate;
+import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.engine.Sinks;
+import io.whatnot.core.engine.leader.ClusterClock;
+import io.whatnot.core.engine.leader.ClusterTicker;
+import io.whatnot.core.engine.leader.Proposer;
+import io.whatnot.core.engine.watch.HubNode;
+import io.whatnot.core.engine.watch.WatchClient;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Query;
@@ -18,20 +26,21 @@ final class CatchUpTest {
     private final Reader reader = new Reader(
             node.machine,
             node.log,
-            new LeaderDuties(
+            new ClusterTicker(
                     new ClusterClock(node.scheduler, 500),
                     new Proposer(node.log, new ClusterClock(node.scheduler, 500)),
                     node.scheduler),
             new ClusterClock(node.scheduler, 500),
-            node.views,
+            node.heldStates,
             node.catchUp,
+            new AccessGate(),
             Runnable::run);
 
     @Test
     void aReadOfANodeThatHasJustStartedWaitsUntilItHasCaughtUp() {
         node.catchUp.start();
-        reader.node(X, sinks.sink());
-        reader.session(0, X, sinks.sink());
+        reader.node(X, "", sinks.sink());
+        reader.session(0, X, "", sinks.sink());
         node.put("/x", "new");
         assertThat(sinks.answers).isEmpty();
 
@@ -46,7 +55,7 @@ final class CatchUpTest {
     @Test
     void aNodeThatCanReachNoLeaderAfterItsStartRefusesToShowItsState() {
         node.catchUp.start();
-        reader.node(X, sinks.sink());
+        reader.node(X, "", sinks.sink());
         client.start(1, WatchClient.watching("/").setInitialState(true));
         node.settle();
 
@@ -58,6 +67,18 @@ final class CatchUpTest {
     }
 
     @Test
+    void aQuestionThatFailsTwiceIsAskedAgainOnce() {
+        node.catchUp.start();
+        ReplicatedLog.ReadIndexCallback asked = node.log.readers.remove();
+        asked.failed("the node is stopping");
+        asked.failed("its reads are shut down");
+
+        node.scheduler.pass(100);
+
+        assertThat(node.log.readers).hasSize(1);
+    }
+
+    @Test
     void aNodeAsksAgainUntilALeaderAnswers() {
         node.catchUp.start();
         node.log.readers.remove().failed("no leader");
@@ -65,7 +86,7 @@ final class CatchUpTest {
         node.scheduler.pass(100);
         node.put("/x", "new");
         node.log.caughtUp();
-        reader.node(X, sinks.sink());
+        reader.node(X, "", sinks.sink());
         assertThat(sinks.only().result()).isInstanceOf(Result.Found.class);
     }
 

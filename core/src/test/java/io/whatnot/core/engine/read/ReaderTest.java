@@ -1,7 +1,16 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.core.engine.AccessGate;
+import io.whatnot.core.engine.Answer;
+import io.whatnot.core.engine.ScriptedLog;
+import io.whatnot.core.engine.Sinks;
+import io.whatnot.core.engine.VirtualScheduler;
+import io.whatnot.core.engine.leader.ClusterClock;
+import io.whatnot.core.engine.leader.ClusterTicker;
+import io.whatnot.core.engine.leader.Proposer;
+import io.whatnot.core.engine.watch.HubNode;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
@@ -18,8 +27,9 @@ class ReaderTest {
     private final VirtualScheduler scheduler = node.scheduler;
     private final ScriptedLog log = node.log;
     private final ClusterClock clock = new ClusterClock(scheduler, 500);
-    private final LeaderDuties duties = new LeaderDuties(clock, new Proposer(log, clock), scheduler);
-    private final Reader reader = new Reader(node.machine, log, duties, clock, node.views, node.catchUp, Runnable::run);
+    private final ClusterTicker ticker = new ClusterTicker(clock, new Proposer(log, clock), scheduler);
+    private final Reader reader = new Reader(
+            node.machine, log, ticker, clock, node.heldStates, node.catchUp, new AccessGate(), Runnable::run);
     private final Sinks sinks = new Sinks();
 
     private void put(String text) {
@@ -33,7 +43,7 @@ class ReaderTest {
     @Test
     void aLinearizableReadIsAnsweredOnlyOnceTheNodeHasWhatWasCommittedWhenItCame() {
         put("old");
-        reader.linearizable(X, sinks.sink());
+        reader.linearizable(X, "", sinks.sink());
         put("new");
         assertThat(sinks.answers).isEmpty();
         log.caughtUp();
@@ -42,9 +52,9 @@ class ReaderTest {
 
     @Test
     void linearizableReadsThatComeWhileAQuestionIsUnderWayShareTheNextAndNotThatOne() {
-        reader.linearizable(X, sinks.sink());
-        reader.linearizable(X, sinks.sink());
-        reader.linearizable(X, sinks.sink());
+        reader.linearizable(X, "", sinks.sink());
+        reader.linearizable(X, "", sinks.sink());
+        reader.linearizable(X, "", sinks.sink());
         assertThat(log.readers).hasSize(1);
         log.caughtUp();
         assertThat(sinks.answers).hasSize(1);
@@ -52,14 +62,14 @@ class ReaderTest {
         log.caughtUp();
         assertThat(sinks.answers).hasSize(3);
         assertThat(log.readers).isEmpty();
-        reader.linearizable(X, sinks.sink());
+        reader.linearizable(X, "", sinks.sink());
         assertThat(log.readers).hasSize(1);
     }
 
     @Test
     void aLinearizableReadThatCannotBeConfirmedIsRefusedAndTheNextIsAskedFor() {
-        reader.linearizable(X, sinks.sink());
-        reader.linearizable(X, sinks.sink());
+        reader.linearizable(X, "", sinks.sink());
+        reader.linearizable(X, "", sinks.sink());
         log.readers.remove().failed("no majority");
         assertThat(Sinks.code(sinks.only())).isEqualTo(ErrorCode.UNAVAILABLE);
         assertThat(Sinks.refused(sinks.only()).message()).contains("no majority");
@@ -69,9 +79,9 @@ class ReaderTest {
 
     @Test
     void aLinearizableReadOnTheLeaderProvesTheTimeAtWhichItCame() {
-        duties.start(1, 5_000, Long.MAX_VALUE);
+        ticker.start(1, 5_000, Long.MAX_VALUE);
         scheduler.pass(100);
-        reader.linearizable(X, sinks.sink());
+        reader.linearizable(X, "", sinks.sink());
         scheduler.pass(100);
         log.caughtUp();
         assertThat(sinks.only().timeMillis()).isEqualTo(5_100);
@@ -79,19 +89,19 @@ class ReaderTest {
 
     @Test
     void aLinearizableReadProvesNoTimeWhenTheLeaderIsAnotherByThen() {
-        duties.start(1, 5_000, Long.MAX_VALUE);
-        reader.linearizable(X, sinks.sink());
-        duties.stop();
-        duties.start(3, 5_000, Long.MAX_VALUE);
+        ticker.start(1, 5_000, Long.MAX_VALUE);
+        reader.linearizable(X, "", sinks.sink());
+        ticker.stop();
+        ticker.start(3, 5_000, Long.MAX_VALUE);
         log.caughtUp();
         assertThat(sinks.only().timeMillis()).isZero();
     }
 
     @Test
     void aReadOfANodeIsAnsweredAtOnceAndProvesNoTime() {
-        duties.start(1, 5_000, Long.MAX_VALUE);
+        ticker.start(1, 5_000, Long.MAX_VALUE);
         put("old");
-        reader.node(X, sinks.sink());
+        reader.node(X, "", sinks.sink());
         assertThat(value(sinks.only())).contains(Value.of("old"));
         assertThat(sinks.only().timeMillis()).isZero();
         assertThat(log.readers).isEmpty();
@@ -99,9 +109,9 @@ class ReaderTest {
 
     @Test
     void aReadOfASessionWaitsUntilTheNodeHasWhatTheSessionSaw() {
-        duties.start(1, 5_000, Long.MAX_VALUE);
+        ticker.start(1, 5_000, Long.MAX_VALUE);
         put("old");
-        reader.session(node.revision() + 1, X, sinks.sink());
+        reader.session(node.revision() + 1, X, "", sinks.sink());
         assertThat(sinks.answers).isEmpty();
         put("new");
         assertThat(value(sinks.only())).contains(Value.of("new"));
@@ -110,7 +120,7 @@ class ReaderTest {
 
     @Test
     void aReadOfASessionThatWaitsTooLongIsRefused() {
-        reader.session(node.revision() + 1, X, sinks.sink());
+        reader.session(node.revision() + 1, X, "", sinks.sink());
         scheduler.pass(CatchUp.WAIT_MILLIS_MAX - 1);
         assertThat(sinks.answers).isEmpty();
         scheduler.pass(1);
@@ -123,21 +133,21 @@ class ReaderTest {
     void theStateOfAListingIsHeldForAMinuteAndNoLonger() {
         put("1");
         node.put("/y", "2");
-        reader.node(page("/", 0), sinks.sink());
+        reader.node(page("/", 0), "", sinks.sink());
         Result.Page first = (Result.Page) sinks.answers.get(0).result();
         assertThat(first.more()).isTrue();
         node.put("/z", "3");
 
-        scheduler.pass(Views.HELD_MILLIS - 1);
-        reader.node(page("/x", first.view()), sinks.sink());
+        scheduler.pass(HeldStates.HELD_MILLIS - 1);
+        reader.node(page("/x", first.view()), "", sinks.sink());
         Result.Page second = (Result.Page) sinks.answers.get(1).result();
         assertThat(second.revision()).isEqualTo(first.revision());
         assertThat(second.more()).as("what came later is none of this").isFalse();
 
-        reader.node(page("/", 0), sinks.sink());
+        reader.node(page("/", 0), "", sinks.sink());
         long view = ((Result.Page) sinks.answers.get(2).result()).view();
-        scheduler.pass(Views.HELD_MILLIS);
-        reader.node(page("/x", view), sinks.sink());
+        scheduler.pass(HeldStates.HELD_MILLIS);
+        reader.node(page("/x", view), "", sinks.sink());
         assertThat(Sinks.code(sinks.answers.get(3))).isEqualTo(ErrorCode.VIEW_EXPIRED);
     }
 

@@ -1,5 +1,12 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.watch;
 
+import io.whatnot.core.engine.AccessGate;
+import io.whatnot.core.engine.Counters;
+import io.whatnot.core.engine.ManualExecutor;
+import io.whatnot.core.engine.ScriptedLog;
+import io.whatnot.core.engine.VirtualScheduler;
+import io.whatnot.core.engine.read.CatchUp;
+import io.whatnot.core.engine.read.HeldStates;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
@@ -16,19 +23,21 @@ import io.whatnot.core.model.Value;
 import io.whatnot.core.state.Applied;
 import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
+import io.whatnot.core.wire.UnreadBytes;
 import java.util.List;
 import java.util.concurrent.Executor;
 
 /** A watch hub with the machine that it tells of, and one session that changes things there, each in an entry of its own. */
-final class HubNode {
-    static final String NAMESPACE = "n";
+public final class HubNode {
+    public static final String NAMESPACE = "n";
 
-    final VirtualScheduler scheduler = new VirtualScheduler();
-    final NamespaceStateMachine machine = new NamespaceStateMachine();
+    public final VirtualScheduler scheduler = new VirtualScheduler();
+    public final NamespaceStateMachine machine = new NamespaceStateMachine();
     final Counters counters = new Counters();
-    final Views views = new Views(scheduler);
-    final ScriptedLog log = new ScriptedLog();
-    final CatchUp catchUp = new CatchUp(machine, log, scheduler, Runnable::run);
+    private final UnreadBytes unread = new UnreadBytes(Long.MAX_VALUE);
+    public final HeldStates heldStates = new HeldStates(scheduler);
+    public final ScriptedLog log = new ScriptedLog();
+    public final CatchUp catchUp = new CatchUp(machine, log, scheduler, Runnable::run);
     /** Runs nothing but what it is told to, if no other was given. */
     final ManualExecutor executor = new ManualExecutor();
 
@@ -37,7 +46,7 @@ final class HubNode {
     private long sequence;
     private long timeMillis;
 
-    HubNode() {
+    public HubNode() {
         this(Histories.Bounds.DEFAULT);
     }
 
@@ -45,11 +54,13 @@ final class HubNode {
         hub = new WatchHub(
                 "test",
                 machine,
-                new Histories(Histories.Bounds.DEFAULT),
-                views,
+                Histories.Bounds.DEFAULT,
+                heldStates,
                 catchUp,
+                new AccessGate(),
                 counters,
                 scheduler,
+                unread,
                 executor);
         session = open();
         if (caughtUp) {
@@ -58,18 +69,20 @@ final class HubNode {
     }
 
     /** One that has not caught up with the others yet. */
-    static HubNode justStarted() {
+    public static HubNode justStarted() {
         return new HubNode(false);
     }
 
     HubNode(Histories.Bounds bounds) {
-        hub = new WatchHub("test", machine, new Histories(bounds), views, catchUp, counters, scheduler, executor);
+        hub = new WatchHub(
+                "test", machine, bounds, heldStates, catchUp, new AccessGate(), counters, scheduler, unread, executor);
         session = open();
         catchUp.done();
     }
 
     HubNode(Histories.Bounds bounds, Executor threads) {
-        hub = new WatchHub("test", machine, new Histories(bounds), views, catchUp, counters, scheduler, threads);
+        hub = new WatchHub(
+                "test", machine, bounds, heldStates, catchUp, new AccessGate(), counters, scheduler, unread, threads);
         session = open();
         catchUp.done();
     }
@@ -136,7 +149,7 @@ final class HubNode {
     }
 
     /** Tells the revision it took. */
-    long put(String path, String text) {
+    public long put(String path, String text) {
         return put(NAMESPACE, path, text);
     }
 
@@ -176,21 +189,21 @@ final class HubNode {
         hub.restored(state);
     }
 
-    long revision() {
+    public long revision() {
         return machine.state().revision();
     }
 
     // ---- who watches
 
     /** A client opens a watch stream and says hello. */
-    WatchClient connect() {
+    public WatchClient connect() {
         WatchClient client = new WatchClient(hub);
         client.hello("");
         return client;
     }
 
     /** The hub does what there is to do. */
-    HubNode settle() {
+    public HubNode settle() {
         executor.runAll();
         return this;
     }

@@ -1,8 +1,10 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.engine.Counters.Counter;
+import io.whatnot.core.engine.EventQueue;
+import io.whatnot.core.engine.ManualExecutor;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
@@ -86,6 +88,47 @@ class WatchCatchUpTest {
             assertThat(client.events(1)).hasSize(i + 2);
         }
         assertThat(client.events(1).subList(1, 501)).isEqualTo(edits(first, 500));
+    }
+
+    @Test
+    void aWatchThatWasLeftBehindWhileItsConnectionWasBusyGoesOnOnceAllIsSent() {
+        String large = "x".repeat(60_000);
+        client.start(1);
+        node.settle();
+        ManualExecutor eventLoop = new ManualExecutor();
+        client.stream.eventLoop = eventLoop;
+        for (int i = 0; i < 100; i++) {
+            node.put("/a", large + i);
+        }
+        node.settle();
+        // The stream is ready all the time, so nobody says that it has become so.
+        while (eventLoop.runOne()) {
+            node.settle();
+        }
+        assertThat(client.events(1)).hasSize(100);
+    }
+
+    @Test
+    void watchesThatWereLeftBehindTogetherGetEachEventInOneFrame() {
+        for (int i = 0; i < 100; i++) {
+            client.start(i);
+        }
+        node.settle();
+        client.stream.ready = false;
+        String large = "x".repeat(60_000);
+        for (int i = 0; i < 50; i++) {
+            node.put("/a", large + i);
+            node.settle();
+        }
+        client.start(100, WatchClient.watching("/").setAfter(node.revision() - 3));
+        client.stream.readAgain();
+        node.settle();
+        for (int i = 0; i < 100; i++) {
+            assertThat(client.events(i)).hasSize(50);
+        }
+        assertThat(client.events(100)).hasSize(3);
+        assertThat(client.stream.frames.stream().filter(V1.WatchReply::hasEvents))
+                .hasSize(50);
     }
 
     // ---- credit
@@ -275,7 +318,7 @@ class WatchCatchUpTest {
         node.settle();
         long first = node.revision() + 1;
         int[] count = {0};
-        while (count[0] < WatchHub.WAITING_MAX) {
+        while (count[0] < EventQueue.LONG) {
             node.put("/a", "" + count[0]++);
         }
         // While the hub is at the first, two more come, of which one finds no room; at the second, one that does.

@@ -1,15 +1,17 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.watch;
 
+import io.whatnot.core.engine.FakeStream;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.protocol.ResultCodec;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.FrameListener;
+import io.whatnot.core.wire.Peer;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A client with one watch stream, which keeps all it is told. */
-final class WatchClient {
+public final class WatchClient {
     /** More than any story sends. */
     static final long PLENTY = 1L << 30;
 
@@ -17,7 +19,7 @@ final class WatchClient {
     private final FrameListener<V1.WatchFrame> node;
 
     WatchClient(WatchHub hub) {
-        node = hub.open(stream);
+        node = hub.open(stream, Peer.HERE);
         stream.listener = node;
     }
 
@@ -34,7 +36,7 @@ final class WatchClient {
     // ---- what it asks for
 
     /** A watch of a path with all below it. */
-    static V1.StartWatch.Builder watching(String path) {
+    public static V1.StartWatch.Builder watching(String path) {
         return V1.StartWatch.newBuilder()
                 .setNamespace(HubNode.NAMESPACE)
                 .setPath(path)
@@ -42,7 +44,7 @@ final class WatchClient {
                 .setCredit(PLENTY);
     }
 
-    void start(long id, V1.StartWatch.Builder watch) {
+    public void start(long id, V1.StartWatch.Builder watch) {
         send(V1.WatchCall.newBuilder().setWatch(id).setStart(watch).build());
     }
 
@@ -94,7 +96,7 @@ final class WatchClient {
     }
 
     /** The elements of a watch's initial state, each as {@code path=value}, once it is whole. */
-    List<String> state(long id) {
+    public List<String> state(long id) {
         List<String> elements = new ArrayList<>();
         for (V1.WatchReply reply : stream.frames) {
             if (reply.hasState() && reply.getState().getWatch() == id) {
@@ -107,7 +109,7 @@ final class WatchClient {
         return elements;
     }
 
-    boolean isStateWhole(long id) {
+    public boolean isStateWhole(long id) {
         return stream.frames.stream()
                 .anyMatch(reply -> reply.hasState()
                         && reply.getState().getWatch() == id
@@ -123,7 +125,7 @@ final class WatchClient {
                 .getAfter();
     }
 
-    boolean isEnded(long id) {
+    public boolean isEnded(long id) {
         return stream.frames.stream()
                 .anyMatch(reply -> reply.hasEnded() && reply.getEnded().getWatch() == id);
     }
@@ -138,7 +140,7 @@ final class WatchClient {
                 V1.Result.newBuilder().setRefused(ended.getRefused()).build());
     }
 
-    ErrorCode endCode(long id) {
+    public ErrorCode endCode(long id) {
         return end(id).code();
     }
 

@@ -1,8 +1,9 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.engine.Counters.Counter;
+import io.whatnot.core.engine.read.HeldStates;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.Change;
@@ -18,8 +19,10 @@ import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.Applied;
 import io.whatnot.core.wire.StreamFailure;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** What a watcher that keeps up is told. */
 class WatchHubTest {
@@ -158,6 +161,38 @@ class WatchHubTest {
         assertThat(client.events(1)).isEmpty();
         assertThat(client.events(2)).hasSize(1);
         assertThat(node.hub.watchCount()).isEqualTo(1);
+    }
+
+    // ---- nobody watches
+
+    @Test
+    void eventsThatNoWatchMatchesDoNotWakeTheHub() {
+        node.put("/watched", "x");
+        client.start(1, WatchClient.watching("/watched"));
+        node.settle();
+        for (int i = 0; i < 100; i++) {
+            node.put("/elsewhere", "" + i);
+            node.put("m", "/watched", "" + i);
+        }
+        assertThat(node.executor.pending()).isZero();
+        long seen = node.put("/watched/a", "x");
+        assertThat(node.executor.pending()).isPositive();
+        node.settle();
+        assertThat(client.events(1)).containsExactly(seen + " ADDED /watched/a=x");
+    }
+
+    @Test
+    void eventsOfANodeThatNobodyWatchesAreEncodedManyAtOnce() {
+        int turns = 0;
+        for (int i = 0; i < 10_000; i++) {
+            node.put("/a", "" + i);
+            turns += node.executor.pending();
+            node.settle();
+        }
+        assertThat(turns).isBetween(5, 20);
+        client.start(1, WatchClient.watching("/").setAfter(node.revision() - 9_000));
+        node.settle();
+        assertThat(client.events(1)).hasSize(9_000);
     }
 
     // ---- bugs
@@ -371,7 +406,7 @@ class WatchHubTest {
         }
         client.start(1, WatchClient.watching("/").setInitialState(true).setCredit(100));
         node.settle();
-        node.scheduler.pass(Views.HELD_MILLIS + 1);
+        node.scheduler.pass(HeldStates.HELD_MILLIS + 1);
         client.credit(1, WatchClient.PLENTY);
         node.settle();
         assertThat(client.endCode(1)).isEqualTo(ErrorCode.VIEW_EXPIRED);
@@ -669,6 +704,28 @@ class WatchHubTest {
         assertThat(client.endCode(1)).isEqualTo(ErrorCode.INVALID_ARGUMENT);
         assertThat(client.endCode(2)).isEqualTo(ErrorCode.INVALID_ARGUMENT);
         assertThat(node.hub.watchCount()).isZero();
+    }
+
+    @Test
+    @Timeout(60)
+    void aClientThatGivesCreditVeryOftenKeepsNobodyWaiting() {
+        for (long watch = 1; watch <= 9_999; watch++) {
+            client.start(watch, WatchClient.watching("/a").setCredit(0));
+        }
+        node.settle();
+        node.put("/a", "x");
+        node.settle();
+        V1.WatchCall[] credits = new V1.WatchCall[400_000];
+        Arrays.fill(credits, V1.WatchCall.newBuilder().setWatch(1).setCredit(1).build());
+        client.send(credits);
+        WatchClient other = new WatchClient(node.hub);
+        other.hello("test");
+        other.start(1);
+        node.settle();
+        long added = node.put("/b", "y");
+        node.settle();
+        assertThat(other.events(1)).containsExactly(added + " ADDED /b=y");
+        assertThat(client.events(1)).hasSize(1);
     }
 
     @Test

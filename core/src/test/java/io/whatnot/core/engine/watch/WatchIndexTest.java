@@ -1,11 +1,14 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Change;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Who is to be told of what happens at a path, and what it costs to find out. */
@@ -24,7 +27,7 @@ final class WatchIndexTest {
 
     @Test
     void thoseOfThePathItselfAndTheRecursiveOnesAtOrAboveItAreFoundAndNoOthers() {
-        WatchIndex<String> index = new WatchIndex<>();
+        WatchIndex<String> index = new WatchIndex<>(watch -> EnumSet.allOf(Change.class));
         index.add("n", path("/"), true, "all");
         index.add("n", path("/"), false, "root");
         index.add("n", path("/a"), true, "below a");
@@ -42,6 +45,20 @@ final class WatchIndexTest {
     }
 
     @Test
+    void aChangeThatNoWatchWantsMattersToNobody() {
+        WatchIndex<Change> index = new WatchIndex<>(Set::of);
+        index.add("n", path("/a"), true, Change.ADDED);
+        index.add("n", path("/a/b"), false, Change.EDITED);
+        assertThat(index.hasMatching("n", path("/a/b"), Change.ADDED)).isTrue();
+        assertThat(index.hasMatching("n", path("/a/b"), Change.EDITED)).isTrue();
+        assertThat(index.hasMatching("n", path("/a/c"), Change.EDITED)).isFalse();
+        assertThat(index.hasMatching("n", path("/a/b"), Change.LOCKED)).isFalse();
+
+        index.remove("n", path("/a"), true, Change.ADDED);
+        assertThat(index.hasMatching("n", path("/a/b"), Change.ADDED)).isFalse();
+    }
+
+    @Test
     void findingThemDoesNotGrowWithTheWatchesOfOtherPaths() {
         long few = cpuNanos(10);
         long many = cpuNanos(100_000);
@@ -51,7 +68,7 @@ final class WatchIndexTest {
 
     /** The least that so many searches took, of a few times. */
     private static long cpuNanos(int others) {
-        WatchIndex<String> index = new WatchIndex<>();
+        WatchIndex<String> index = new WatchIndex<>(watch -> EnumSet.allOf(Change.class));
         index.add("n", path("/a/b"), true, "wanted");
         for (int i = 0; i < others; i++) {
             index.add("n", path("/a/o" + i), true, "other");

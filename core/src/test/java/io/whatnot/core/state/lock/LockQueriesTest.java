@@ -123,6 +123,27 @@ class LockQueriesTest {
     }
 
     @Test
+    void thePoolsOfANamespaceAreListedInPagesByPath() {
+        machine.found(FeatureLevel.SEMAPHORE_POOLS);
+        for (String path : List.of("/c", "/a/b", "/a", "/b")) {
+            done(ann.send(new PoolCommand.Create("n", AbsolutePath.parse(path), 4, path.equals("/a"), false, 0)));
+        }
+        done(ann.send(new PoolCommand.Create("o", AbsolutePath.ROOT, 1, false, false, 0)));
+        granted(ann.claim("/a/x", 3));
+
+        Result.Pools first = (Result.Pools) machine.ask(new Query.Pools("n", null, 3));
+        assertThat(first.pools())
+                .containsExactly(
+                        new Result.PoolView(AbsolutePath.parse("/a"), 4, true, 3, 1, 0),
+                        new Result.PoolView(AbsolutePath.parse("/a/b"), 4, false, 0, 0, 0),
+                        new Result.PoolView(AbsolutePath.parse("/b"), 4, false, 0, 0, 0));
+        assertThat(first.more()).isTrue();
+        Result.Pools second = (Result.Pools) machine.ask(new Query.Pools("n", AbsolutePath.parse("/b"), 3));
+        assertThat(second.pools()).extracting(pool -> pool.path().toString()).containsExactly("/c");
+        assertThat(second.more()).isFalse();
+    }
+
+    @Test
     void whereNothingIsLockedNothingIsTold() {
         ann.createNamespace();
         assertThat(machine.words().answer(locks("/a", Scope.PREFIX, 10))).isEqualTo("no locks");

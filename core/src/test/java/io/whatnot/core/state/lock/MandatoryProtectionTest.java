@@ -55,7 +55,7 @@ class MandatoryProtectionTest {
                 .containsExactly(new Blocker(
                         held.id(), false, prefix("/a"), new Actor("ann", ann.session()), "main", "", 100, 4_000));
         assertThat(blocked(ErrorCode.LOCKED, refused).position()).isZero();
-        assertThat(refused.message()).isEqualTo("/a/x is locked: ann (1) holds /a/**");
+        assertThat(refused.message()).isEqualTo("/a/x is locked: ann (1) has held /a/** for 1 s");
     }
 
     @Test

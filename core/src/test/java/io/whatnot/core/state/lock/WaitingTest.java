@@ -49,6 +49,17 @@ class WaitingTest {
     }
 
     @Test
+    void anEntryTellsHowLongLeasesWereHeldAndWaitedFor() {
+        LeaseId held = granted(ann.lock(element("/a"))).id();
+        machine.pass(100);
+        queued(bob.lock(element("/a")));
+        machine.pass(50);
+        ann.release(held);
+        assertThat(machine.last().holdMillis()).containsExactly(150L);
+        assertThat(machine.last().waitMillis()).containsExactly(50L);
+    }
+
+    @Test
     void whoWaitsIsToldHisPlaceAndWhoBlocksHim() {
         ann.lock(element("/a"));
         Result.Queued second = queued(bob.lock(element("/a")));

@@ -44,7 +44,7 @@ class OrderedMapTest {
             boolean removes = random.nextInt(100) < (i < STEPS / 2 ? 30 : 60);
             steps.add((removes ? "remove " : "put ") + key + " and the next, " + many + " in all");
             for (int k = key; k < key + many; k++) {
-                map = removes ? map.remove(edit, k) : map.put(edit, k, i);
+                map = changed(map, edit, k, removes ? null : i, random.nextBoolean());
                 if (removes) {
                     expected.remove(k);
                 } else {
@@ -66,6 +66,18 @@ class OrderedMapTest {
         edit.close();
         versions.add(new Version(map, expected));
         versions.forEach(version -> compare(version.map, version.expected));
+    }
+
+    private static OrderedMap<Integer, Integer> changed(
+            OrderedMap<Integer, Integer> map, Edit edit, int key, @Nullable Integer value, boolean byUpdate) {
+        if (byUpdate) {
+            Integer before = map.get(key);
+            return map.update(edit, key, given -> {
+                assertThat(given).isEqualTo(before);
+                return value;
+            });
+        }
+        return value == null ? map.remove(edit, key) : map.put(edit, key, value);
     }
 
     private static void compareAt(OrderedMap<Integer, Integer> map, NavigableMap<Integer, Integer> expected, int key) {

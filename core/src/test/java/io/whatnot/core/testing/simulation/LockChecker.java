@@ -21,6 +21,7 @@ import io.whatnot.core.state.lock.Owner;
 import io.whatnot.core.state.lock.WaitingRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -285,10 +286,12 @@ public final class LockChecker implements Commit.Checker {
         pools(commit.after());
         Map<LeaseId, Lease> before = leases(commit.before());
         Map<LeaseId, Lease> after = leases(commit.after());
+        // In the order in which they were granted, which need not be that of the requests' numbers.
+        after.values().stream()
+                .filter(lease -> !before.containsKey(lease.id()))
+                .sorted(Comparator.comparingLong(Lease::token))
+                .forEach(lease -> granted(commit, lease, before));
         for (Lease lease : after.values()) {
-            if (!before.containsKey(lease.id())) {
-                granted(commit, lease, before);
-            }
             violations.require(
                     commit.after().sessions().get(lease.id().session()) != null,
                     "I6 nothing without its session",

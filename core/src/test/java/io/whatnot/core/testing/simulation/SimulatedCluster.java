@@ -63,17 +63,18 @@ public final class SimulatedCluster {
      * @param size how many nodes
      * @param drift by how much the rate of a node's clock may be off the true one's
      * @param historyEventsMax how many events of a namespace a node keeps for watchers
+     * @param user whom all clients have shown to be, who may do everything at first; empty for no access control
      */
     public SimulatedCluster(
-            Simulation simulation, Violations violations, int size, double drift, int historyEventsMax) {
+            Simulation simulation, Violations violations, int size, double drift, int historyEventsMax, String user) {
         this.simulation = simulation;
         this.chance = simulation.chance();
         this.violations = violations;
         this.drift = drift;
         this.historyEventsMax = historyEventsMax;
-        State founding = Poison.found(NAMESPACE, POISON_TTL, POISON_THAT_RUNS_OUT);
+        State founding = Poison.found(user, NAMESPACE, POISON_TTL, POISON_THAT_RUNS_OUT);
         this.witness = new Witness(simulation, founding, violations);
-        this.network = new SimulatedNetwork(simulation);
+        this.network = new SimulatedNetwork(simulation, user);
         this.log = new SimulatedLog(simulation, size, founding, witness);
         for (int i = 1; i <= size; i++) {
             names.add("n" + i);
@@ -146,17 +147,20 @@ public final class SimulatedCluster {
                 process,
                 process,
                 process,
-                process,
                 network.wire(process));
-        engine.plant(SimulatedCluster::failAtSomeRevisions);
+        engine.plant(SimulatedCluster::failAtSomeEntries);
         nodes.put(name, new Node(process, engine));
         network.listen(name, process, engine);
         engine.start();
     }
 
-    /** On all nodes the same observer fails at the same entry, for a bug goes by the data. */
-    private static void failAtSomeRevisions(String observer, Applied applied) {
-        if (applied.timeMillis() > 0 && Math.floorMod(Objects.hash(observer, applied.revision()) * 31, 301) == 0) {
+    /**
+     * On all nodes the same observer fails at the same entry, for a bug goes by the data. The time is part of what decides,
+     * since many entries in a row can leave the revision as it is, and no client could make progress while all of them fail.
+     */
+    private static void failAtSomeEntries(String observer, Applied applied) {
+        if (applied.timeMillis() > 0
+                && Math.floorMod(Objects.hash(observer, applied.revision(), applied.timeMillis()) * 31, 301) == 0) {
             throw new IllegalStateException("planted: " + observer + " fails at revision " + applied.revision());
         }
     }

@@ -342,7 +342,7 @@ public final class SimulatedLog {
         private long lagsUntil;
         private long fullUntil;
 
-        private record Waiting(long index, Reader reader) {}
+        private record Waiting(long index, ReadIndexCallback callback) {}
 
         Port(String node, SimulatedProcess process) {
             this.node = node;
@@ -394,7 +394,7 @@ public final class SimulatedLog {
         }
 
         @Override
-        public void readIndex(Reader reader) {
+        public void readIndex(ReadIndexCallback callback) {
             boolean deposed = toldTerm != 0 && (leader != this || toldTerm != term);
             process.after(MILLI / 10 + chance.nextLong(2 * MILLI), () -> {
                 Port leads = leader;
@@ -407,20 +407,20 @@ public final class SimulatedLog {
                         && hasQuorum(leads);
                 if (can) {
                     long index = committed.size();
-                    process.after(MILLI / 10 + chance.nextLong(2 * MILLI), () -> await(index, reader));
+                    process.after(MILLI / 10 + chance.nextLong(2 * MILLI), () -> await(index, callback));
                 } else {
                     process.after(
                             chance.nextLong(chance.nextBoolean() ? 10 * MILLI : 2_000 * MILLI),
-                            () -> reader.failed("no majority could be asked"));
+                            () -> callback.failed("no majority could be asked"));
                 }
             });
         }
 
-        private void await(long index, Reader reader) {
+        private void await(long index, ReadIndexCallback callback) {
             if (applied >= index) {
-                reader.caughtUp();
+                callback.caughtUp();
             } else {
-                waiting.add(new Waiting(index, reader));
+                waiting.add(new Waiting(index, callback));
                 pump();
             }
         }
@@ -499,7 +499,7 @@ public final class SimulatedLog {
             for (Waiting each : List.copyOf(waiting)) {
                 if (each.index <= applied) {
                     waiting.remove(each);
-                    each.reader.caughtUp();
+                    each.callback.caughtUp();
                 }
             }
         }

@@ -5,6 +5,7 @@ import io.whatnot.core.engine.Engine;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
+import io.whatnot.core.wire.Peer;
 import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.core.wire.StreamFailure.Kind;
 import io.whatnot.core.wire.Wire;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -50,11 +52,17 @@ public final class SimulatedNetwork {
     private final Map<Link, Long> cutUntil = new TreeMap<>();
     private final Map<String, Long> slowUntil = new TreeMap<>();
     private final Map<String, Long> slowBy = new TreeMap<>();
+    private final String user;
     private long frames;
     private long lastLine;
 
-    /** A network of nobody. */
-    public SimulatedNetwork(Simulation simulation) {
+    /**
+     * A network of nobody.
+     *
+     * @param user whom all clients have shown to be; empty if they have shown nothing
+     */
+    public SimulatedNetwork(Simulation simulation, String user) {
+        this.user = user;
         this.simulation = simulation;
         this.chance = simulation.chance();
     }
@@ -158,17 +166,27 @@ public final class SimulatedNetwork {
 
     // ---- lines
 
+    private Peer peer(SimulatedProcess process) {
+        if (user.isEmpty()) {
+            return Peer.HERE;
+        }
+        // A node is not among the hosts yet when it starts.
+        return process.name().startsWith("n") ? Peer.ofNode() : Peer.ofUser(user);
+    }
+
     /** A process's way to the nodes. */
     public Wire wire(SimulatedProcess process) {
         return new Wire() {
             @Override
             public FrameStream<V1.ControlFrame> control(String endpoint, FrameListener<V1.ControlReply> listener) {
-                return connect(process, endpoint, true, listener, engine -> engine::control);
+                Peer peer = peer(process);
+                return connect(process, endpoint, true, listener, engine -> stream -> engine.control(stream, peer));
             }
 
             @Override
             public FrameStream<V1.WatchFrame> watch(String endpoint, FrameListener<V1.WatchReply> listener) {
-                return connect(process, endpoint, false, listener, engine -> engine::watch);
+                Peer peer = peer(process);
+                return connect(process, endpoint, false, listener, engine -> stream -> engine.watch(stream, peer));
             }
 
             @Override
@@ -333,6 +351,11 @@ public final class SimulatedNetwork {
             this.to = to;
             this.fromName = fromName;
             this.toName = toName;
+        }
+
+        @Override
+        public @Nullable Executor eventLoop() {
+            return established ? from : null;
         }
 
         @Override

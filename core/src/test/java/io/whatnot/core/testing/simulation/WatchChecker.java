@@ -225,6 +225,8 @@ public final class WatchChecker implements Commit.Checker {
                 violations.require(
                         revision > last, NAME, () -> who + " was told " + revision + " after " + last + ": " + told);
                 nothingBetween(revision);
+            } else {
+                since = revision; // that it has started is told by another thread, which may be a little later
             }
             started = true;
             List<WatchEvent> expected = events.getOrDefault(revision, List.of()).stream()

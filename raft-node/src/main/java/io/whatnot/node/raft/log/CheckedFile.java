@@ -1,4 +1,4 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.log;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,7 +32,7 @@ record CheckedFile(Path path, String purpose, String remedy) {
         try {
             text = Files.readString(path, StandardCharsets.UTF_8);
         } catch (CharacterCodingException e) {
-            throw damaged("it is no text");
+            throw damaged("it is not a text file");
         } catch (IOException e) {
             throw new IOException(path + " can't be read: " + e.getMessage() + ". " + purpose, e);
         }

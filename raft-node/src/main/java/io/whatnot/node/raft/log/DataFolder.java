@@ -1,11 +1,15 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.log;
 
 import io.whatnot.core.time.Scheduler;
-import io.whatnot.node.raft.RaftMetadata.Voters;
+import io.whatnot.node.raft.FatalError;
+import io.whatnot.node.raft.RaftLogOptions;
+import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -18,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * is decided by what is there and not by what is set: a log that is there, whole, and this node's is its memory; where there
  * is none a node that was a voter has lost it. What can be neither is refused, and left as it is.
  */
-final class DataFolder {
+public final class DataFolder {
     private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
     private static final long PAUSE_MILLIS = 20;
 
@@ -50,12 +54,30 @@ final class DataFolder {
         this.fatal = fatal;
     }
 
+    /** Who was alone, and now has others to find, belongs to another cluster than they: both would grant the same locks. */
+    private static void requireTheClusterOfTheSeeds(RaftMetadata known, RaftLogOptions options) throws IOException {
+        RaftLogOptions.Gossip gossip = options.gossip();
+        boolean isAlone = known.configuration().voters().equals(List.of(options.endpoint()))
+                && known.founders().keySet().equals(Set.of(options.endpoint()));
+        if (gossip != null
+                && gossip.voters() > 1
+                && isAlone
+                && !gossip.seeds().get(0).equals(options.endpoint())) {
+            throw new IOException("the data folder " + options.folder()
+                    + " belongs to a cluster with only this node, which was started without gossip before; but"
+                    + " the first seed, " + gossip.seeds().get(0)
+                    + ", creates another cluster. To join that cluster, start this node with an empty folder;"
+                    + " you lose this node's data. To keep this node's cluster, make this node the first seed"
+                    + " on all nodes");
+        }
+    }
+
     /**
      * Opens it and counts the start.
      *
      * @throws IOException if it can't be used, belongs to another node, or was put together from different times
      */
-    static DataFolder open(RaftLogOptions options, FatalError fatal) throws IOException {
+    public static DataFolder open(RaftLogOptions options, FatalError fatal) throws IOException {
         Path folder = options.folder();
         MetadataFile file = new MetadataFile(folder);
         LogFolder logFolder = new LogFolder(folder);
@@ -66,15 +88,16 @@ final class DataFolder {
                 : RaftMetadata.blank(options.cluster(), options.node(), new SecureRandom().nextLong());
         if (!known.cluster().equals(options.cluster()) || !known.node().equals(options.node())) {
             throw new IOException("the data folder " + folder + " belongs to node " + known.node() + " of cluster "
-                    + known.cluster() + ", and this is node " + options.node() + " of cluster " + options.cluster()
+                    + known.cluster() + ", but this is node " + options.node() + " of cluster " + options.cluster()
                     + ". Set data to this node's own folder");
         }
         if (options.join() && !known.founders().isEmpty()) {
-            throw new IOException(
-                    "the data folder " + folder + " belongs to a node that founded its cluster, so it can't join one"
-                            + " as a new node. Start it without --join; or, for a new node, set"
-                            + " node to a new name and data to an empty folder");
+            throw new IOException("the data folder " + folder
+                    + " belongs to a founding member of a cluster, so this node can't join a cluster as a new"
+                    + " node. Start it without --join; or, for a new node, set node to a new name and data to"
+                    + " an empty folder");
         }
+        requireTheClusterOfTheSeeds(known, options);
         LogFolder.Owner owner = logFolder.owner().orElse(null);
         boolean whole = false;
         if (owner != null && owner.whole()) {
@@ -117,11 +140,13 @@ final class DataFolder {
             Files.createDirectories(folder);
         } catch (IOException e) {
             throw new IOException(
-                    "the data folder " + folder + " can't be made: " + e + ". Set data to a folder this user may write",
+                    "the data folder " + folder + " can't be created: " + e
+                            + ". Set data to a folder that this user may write to",
                     e);
         }
         if (!Files.isWritable(folder)) {
-            throw new IOException("the data folder " + folder + " can't be written. Set data to one that can");
+            throw new IOException(
+                    "the data folder " + folder + " is not writable. Make it writable, or set data to another folder");
         }
         try {
             if (options.fresh()) {
@@ -132,8 +157,8 @@ final class DataFolder {
             Files.createDirectories(volatileIn(folder));
         } catch (IOException e) {
             throw new IOException(
-                    "the data folder " + folder + " can't be emptied of what is left of an earlier run: " + e
-                            + ". Let this user own what is in it, or set data to another folder",
+                    "the files of an earlier run can't be deleted from the data folder " + folder + ": " + e
+                            + ". Make this user their owner, or set data to another folder",
                     e);
         }
     }
@@ -143,48 +168,44 @@ final class DataFolder {
             LogFolder.Owner owner, @Nullable RaftMetadata found, RaftLogOptions options, LogFolder logFolder)
             throws IOException {
         if (found == null) {
-            throw new IOException(logFolder.path() + " has a log of node " + owner.node() + " of cluster "
-                    + owner.cluster()
-                    + ", but the raft-metadata beside it is gone, and with it what this node has voted"
-                    + " for. Put it back; or take the node out of the cluster, remove its data folder, and add it again"
-                    + " under a new name");
+            throw new IOException(
+                    logFolder.path() + " has a log of node " + owner.node() + " of cluster " + owner.cluster()
+                            + ", but the file raft-metadata is missing, and with it the votes of this node. Restore the"
+                            + " file; or remove the node from the cluster, delete its data folder, and add it again"
+                            + " under a new name");
         }
         if (!owner.cluster().equals(found.cluster())
                 || !owner.node().equals(found.node())
                 || owner.nonce() != found.nonce()) {
-            throw new IOException("the log in " + logFolder.path() + " is of another node, or of an earlier one of that"
-                    + " name: of node " + owner.node() + " of cluster " + owner.cluster() + " with the number "
-                    + Long.toHexString(owner.nonce()) + ", and this is node " + found.node() + " of cluster "
-                    + found.cluster() + " with the number " + Long.toHexString(found.nonce())
-                    + ". Put this node's own log there. " + logFolder.remedy());
+            throw new IOException("the log in " + logFolder.path() + " belongs to node " + owner.node() + " of cluster "
+                    + owner.cluster() + " with the number " + Long.toHexString(owner.nonce()) + ", but this is node "
+                    + found.node() + " of cluster " + found.cluster() + " with the number "
+                    + Long.toHexString(found.nonce()) + ". Restore this node's own log. " + logFolder.remedy());
         }
         if (owner.start() > found.incarnation()) {
             throw oldMetadata(
                     options,
                     "says that this node has started " + found.incarnation()
-                            + " times, but its log was last opened at the " + owner.start() + "th");
+                            + " times, but its log was last opened at start number " + owner.start());
         }
         if (owner.start() < found.incarnation() - 1) {
             throw new IOException(
-                    "the log in " + logFolder.path() + " is an old copy: it was last opened when this node"
-                            + " started for the " + owner.start() + "th time, and that was " + found.incarnation()
-                            + " times. Put the latest back. " + logFolder.remedy());
+                    "the log in " + logFolder.path() + " is an old copy: it was last opened at start number "
+                            + owner.start() + ", but this node has started " + found.incarnation()
+                            + " times. Restore the latest log. " + logFolder.remedy());
         }
         if (!options.logOnDisk()) {
-            throw new IOException(
-                    "the data folder " + options.folder() + " keeps its log on disk, and raft.log is memory: that"
-                            + " would be to forget it. Set raft.log to rocksdb; or, if"
-                            + " this node is to forget, remove "
-                            + logFolder.path() + " before you start it");
+            throw new IOException("the data folder " + options.folder()
+                    + " has a log on disk, but raft.log is memory, so the log would be lost. Set raft.log to"
+                    + " rocksdb. To change to memory, remove " + logFolder.path() + " before you start the node");
         }
     }
 
     private static IOException oldMetadata(RaftLogOptions options, String how) {
-        return new IOException(
-                "the raft-metadata in " + options.folder() + " is an old copy, which does not know what this"
-                        + " node has promised since: it " + how
-                        + ". Put the latest back; if it is lost, take the node out of the"
-                        + " cluster, remove its data folder, and add it again under a new name");
+        return new IOException("the raft-metadata in " + options.folder()
+                + " is an old copy, which lacks later votes of this node: it " + how
+                + ". Restore the latest file. If it is lost, remove the node from the cluster, delete its"
+                + " data folder, and add it again under a new name");
     }
 
     private static DiskLogStorage openLog(
@@ -210,7 +231,7 @@ final class DataFolder {
             disk.shutdown();
             throw oldMetadata(
                     options,
-                    "knows of no term after " + known.term() + ", but its log has an entry of term "
+                    "has only terms up to " + known.term() + ", but its log has an entry of term "
                             + disk.lastTermAtStart());
         }
         return disk;
@@ -231,39 +252,36 @@ final class DataFolder {
         return folder.resolve("volatile");
     }
 
-    MetadataStorage metadata() {
+    public MetadataStorage metadata() {
         return metadata;
     }
 
-    SizedLogStorage storage() {
+    public SizedLogStorage storage() {
         return storage;
     }
 
     /** Whether log and snapshots outlive the process. */
-    boolean isOnDisk() {
+    public boolean isOnDisk() {
         return onDisk;
     }
 
     /** Whether the log had all that this node ever acknowledged when it was opened. */
-    boolean hadMemory() {
+    public boolean hadMemory() {
         return whole;
     }
 
     /** For what may be gone when the process is. */
-    Path volatileFolder() {
+    public Path volatileFolder() {
         return volatileIn(folder);
     }
 
-    Path snapshots() {
+    public Path snapshots() {
         return onDisk ? logFolder.snapshots() : volatileFolder().resolve("snapshots");
     }
 
     /** What to do if log or snapshots can't be used. */
-    String remedy() {
-        return onDisk
-                ? logFolder.remedy()
-                : "Start the node again: it then is one that has lost its memory, and the leader sends it what it"
-                        + " needs";
+    public String remedy() {
+        return onDisk ? logFolder.remedy() : "Start the node again: the leader sends it the data";
     }
 
     /**
@@ -272,7 +290,7 @@ final class DataFolder {
      * @param index an entry that shows it
      * @param stored up to where the log, or a snapshot, is on disk
      */
-    void becomesWhole(long index, LongSupplier stored, Scheduler scheduler) {
+    public void becomesWhole(long index, LongSupplier stored, Scheduler scheduler) {
         if (!told.get() && !told.getAndSet(true)) {
             scheduler.schedule(0, () -> writeWhole(index, stored, scheduler));
         }
@@ -290,13 +308,13 @@ final class DataFolder {
      * Has what is on disk be no memory any more, because it may be wrong: the next start is one without memory, and takes
      * everything from the leader.
      */
-    synchronized void distrust() {
+    public synchronized void distrust() {
         becomesIncomplete();
         distrusted = true;
     }
 
     /** Has what is on disk be no memory until it becomes whole anew. */
-    void becomesIncomplete() {
+    public void becomesIncomplete() {
         if (onDisk) {
             writeWhole(false);
             told.set(false);
@@ -310,13 +328,13 @@ final class DataFolder {
         try {
             writeOwner(logFolder, LogFolder.Owner.of(metadata.metadata(), all));
         } catch (IOException e) {
-            LOG.error("{} does not say now whether it has all", logFolder.path(), e);
+            LOG.error("{} could not be updated", logFolder.path(), e);
             fatal.stop(String.valueOf(e.getMessage()));
         }
     }
 
     /** Gives up the log, and removes what is not to outlive the process. */
-    void close() {
+    public void close() {
         storage.shutdown();
         try {
             LogFolder.deleteAll(volatileFolder());

@@ -1,4 +1,4 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.log;
 
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
@@ -11,7 +11,8 @@ import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
-import io.whatnot.node.raft.RaftMetadata.Voters;
+import io.whatnot.node.raft.FatalError;
+import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ final class DiskLogStorage implements SizedLogStorage {
     /**
      * Opens a log, or makes one.
      *
-     * @param group JRaft's name for the cluster
+     * @param group what JRaft calls the log when it reports a problem
      * @param folder where it is
      * @param configurations remembers a configuration, and tells whether it could
      * @throws IOException if it can't be opened, or not all of it can be read
@@ -62,7 +63,7 @@ final class DiskLogStorage implements SizedLogStorage {
         options.setConfigurationManager(new ConfigurationManager());
         options.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
         if (!rocks.init(options)) {
-            throw new IOException("RocksDB can't open it, for the reason that it has just given");
+            throw new IOException("RocksDB can't open it; the log line before has the reason");
         }
         DiskLogStorage storage = new DiskLogStorage(folder, rocks, configurations, fatal);
         try {
@@ -83,8 +84,7 @@ final class DiskLogStorage implements SizedLogStorage {
             if (entry == null
                     || entry.getId().getIndex() != index
                     || entry.getId().getTerm() < lastTerm) {
-                throw new IOException(
-                        "of its entries " + first + " to " + last + " entry " + index + " is missing or damaged");
+                throw new IOException("entry " + index + " of " + first + " to " + last + " is missing or damaged");
             }
             lastTerm = entry.getId().getTerm();
             sizes.append(index, SizedLogStorage.bytes(entry));
@@ -217,9 +217,8 @@ final class DiskLogStorage implements SizedLogStorage {
     private boolean written(boolean done) {
         if (!done) {
             fatal.stop("the log can't be written to " + folder
-                    + ", for the reason that RocksDB has just given. What is not"
-                    + " on disk was not acknowledged. Make the folder writable, or free disk space, and start the node"
-                    + " again");
+                    + "; RocksDB's log line before has the reason. No acknowledged change is lost. Make the"
+                    + " folder writable, or free disk space, and start the node again");
         }
         return done;
     }

@@ -1,4 +1,4 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.log;
 
 /** How large each entry of a log is, in four bytes an entry, and all together. By one thread; the sum is for any. */
 final class EntrySizes {

@@ -1,6 +1,7 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.log;
 
-import io.whatnot.node.raft.RaftMetadata.Voters;
+import io.whatnot.node.raft.FatalError;
+import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,9 @@ final class LogFolder {
     LogFolder(Path data) {
         this.folder = data.resolve(NAME);
         this.owner = new CheckedFile(
-                folder.resolve("owner"), "It says whose log this is. Make it readable for this user", remedy());
+                folder.resolve("owner"),
+                "It names the node that the log belongs to. Make it readable for this user",
+                remedy());
     }
 
     /**
@@ -59,8 +62,7 @@ final class LogFolder {
 
     /** What to do if it can't be used. */
     String remedy() {
-        return "If it can't be mended, remove " + folder + " and start the node again: it then is one that has lost its"
-                + " memory, and the leader sends it what it needs";
+        return "If you can't repair it, remove " + folder + " and start the node again: the leader sends it the data";
     }
 
     /** Whose it is; nothing if there is no log.
@@ -69,8 +71,9 @@ final class LogFolder {
     Optional<Owner> owner() throws IOException {
         if (!Files.exists(owner.path())) {
             if (Files.exists(folder) && !isEmpty(folder)) {
-                throw new IOException(folder + " is damaged: it has no file "
-                        + owner.path().getFileName() + " that says whose log it is. " + remedy());
+                throw new IOException(
+                        folder + " is damaged: the file " + owner.path().getFileName()
+                                + ", which names the node that the log belongs to, is missing. " + remedy());
             }
             return Optional.empty();
         }
@@ -83,7 +86,7 @@ final class LogFolder {
                     Long.parseLong(owner.value(values, "start")),
                     owner.truth(values, "whole")));
         } catch (NumberFormatException e) {
-            throw owner.damaged("a number in it is none: " + e.getMessage());
+            throw owner.damaged("a number in it is invalid: " + e.getMessage());
         }
     }
 
@@ -106,7 +109,7 @@ final class LogFolder {
     /**
      * Opens the log that is there, or makes one.
      *
-     * @param group JRaft's name for the cluster
+     * @param group what JRaft calls the log when it reports a problem
      * @param library where RocksDB's native library may be put while the process runs
      * @throws IOException if one is to be there, and is not, or not whole
      */
@@ -115,7 +118,7 @@ final class LogFolder {
             throws IOException {
         Path entries = entries();
         if (mustBeThere && !Files.exists(entries.resolve("CURRENT"))) {
-            throw new IOException("the log in " + entries + " is gone, or part of it. " + remedy());
+            throw new IOException("the log in " + entries + " is missing or incomplete. " + remedy());
         }
         // Else it would be put where a process that is killed leaves it for ever.
         NativeLibraryLoader.getInstance().loadLibrary(library.toString());
@@ -123,7 +126,7 @@ final class LogFolder {
             return DiskLogStorage.open(group, entries, configurations, fatal);
         } catch (IOException e) {
             throw new IOException(
-                    "the log in " + entries + " can't be used: " + e.getMessage() + ". Does another process use it? "
+                    "the log in " + entries + " can't be opened: " + e.getMessage() + ". Does another process use it? "
                             + remedy(),
                     e);
         }

@@ -1,9 +1,9 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.log;
 
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
-import io.whatnot.node.raft.RaftMetadata.Voters;
+import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Predicate;

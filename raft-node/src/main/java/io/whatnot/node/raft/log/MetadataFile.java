@@ -1,7 +1,8 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.log;
 
-import io.whatnot.node.raft.RaftMetadata.Membership;
-import io.whatnot.node.raft.RaftMetadata.Voters;
+import io.whatnot.node.raft.RaftMember;
+import io.whatnot.node.raft.log.RaftMetadata.Membership;
+import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,27 +14,27 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The file that a node's metadata is kept in; there is always a whole one, and a damaged one is told from it. */
-final class MetadataFile {
+public final class MetadataFile {
     private static final String NAME = "raft-metadata";
 
     private final CheckedFile file;
 
-    MetadataFile(Path folder) {
+    public MetadataFile(Path folder) {
         this.file = new CheckedFile(
                 folder.resolve(NAME),
-                "It says what this node has voted for. Make it readable for this user",
-                "This node does not know any more what it has voted for. Take it out of the cluster, remove its data"
+                "It contains the votes of this node. Make it readable for this user",
+                "This node no longer knows how it has voted. Remove it from the cluster, delete its data"
                         + " folder, and add it again under a new name");
     }
 
-    Path path() {
+    public Path path() {
         return file.path();
     }
 
     /** What was written last; nothing if there never was anything.
      *
      * @throws IOException if the file can't be read, or is damaged */
-    Optional<RaftMetadata> read() throws IOException {
+    public Optional<RaftMetadata> read() throws IOException {
         if (!Files.exists(file.path())) {
             return Optional.empty();
         }
@@ -58,7 +59,7 @@ final class MetadataFile {
                     Long.parseLong(file.value(values, "longestTtlMillis")),
                     membership(values)));
         } catch (NumberFormatException e) {
-            throw file.damaged("a number in it is none: " + e.getMessage());
+            throw file.damaged("a number in it is invalid: " + e.getMessage());
         }
     }
 
@@ -71,7 +72,7 @@ final class MetadataFile {
         for (String text : list(file.value(values, "members"))) {
             String[] parts = text.split("[=/]", -1);
             if (parts.length != 3) {
-                throw file.damaged("member \"" + text + "\" in it is none");
+                throw file.damaged("member \"" + text + "\" in it is invalid");
             }
             known.add(new RaftMember(parts[0], parts[1], parts[2]));
         }
@@ -107,7 +108,7 @@ final class MetadataFile {
     /** Replaces what was written; returns when it is on disk.
      *
      * @throws IOException if it can't be; what was written before is then still there */
-    void write(RaftMetadata metadata) throws IOException {
+    public void write(RaftMetadata metadata) throws IOException {
         file.write("cluster=" + metadata.cluster() + "\n"
                 + "node=" + metadata.node() + "\n"
                 + "incarnation=" + metadata.incarnation() + "\n"

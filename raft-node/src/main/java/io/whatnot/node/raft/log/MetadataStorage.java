@@ -1,8 +1,9 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.log;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import io.whatnot.node.raft.FatalError;
 import java.io.IOException;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -12,14 +13,14 @@ import org.slf4j.LoggerFactory;
  * A node's metadata as JRaft wants to keep it: on disk and synced before a call returns. A write that fails stops the
  * node: what it would say next might not be true after a restart.
  */
-final class MetadataStorage implements RaftMetaStorage {
+public final class MetadataStorage implements RaftMetaStorage {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataStorage.class);
 
     private final MetadataFile file;
     private final FatalError fatal;
     private volatile RaftMetadata metadata;
 
-    MetadataStorage(MetadataFile file, RaftMetadata metadata, FatalError fatal) {
+    public MetadataStorage(MetadataFile file, RaftMetadata metadata, FatalError fatal) {
         this.file = file;
         this.metadata = metadata;
         this.fatal = fatal;
@@ -34,12 +35,12 @@ final class MetadataStorage implements RaftMetaStorage {
     public void shutdown() {}
 
     /** What is on disk; never waits for a write. */
-    RaftMetadata metadata() {
+    public RaftMetadata metadata() {
         return metadata;
     }
 
     /** Whether the change is on disk. */
-    synchronized boolean change(UnaryOperator<RaftMetadata> change) {
+    public synchronized boolean change(UnaryOperator<RaftMetadata> change) {
         RaftMetadata changed = change.apply(metadata);
         if (changed.equals(metadata)) {
             return true;
@@ -49,7 +50,7 @@ final class MetadataStorage implements RaftMetaStorage {
         } catch (IOException e) {
             LOG.error("the Raft metadata can't be written to {}", file.path(), e);
             fatal.stop("the Raft metadata can't be written to " + file.path() + ": " + e.getMessage()
-                    + ". Without it this node can't take part safely. Make the folder writable, or free disk space,"
+                    + ". Without it this node can't vote safely. Make the folder writable, or free disk space,"
                     + " and start the node again");
             return false;
         }
@@ -58,7 +59,7 @@ final class MetadataStorage implements RaftMetaStorage {
     }
 
     /** Remembers a configuration if it is the latest; call before its entry is acknowledged. */
-    boolean noteConfiguration(RaftMetadata.Voters configuration) {
+    public boolean noteConfiguration(RaftMetadata.Voters configuration) {
         return change(old -> configuration.isAtLeast(
                         old.configuration().term(), old.configuration().index())
                 ? old.withConfiguration(configuration)
@@ -66,7 +67,7 @@ final class MetadataStorage implements RaftMetaStorage {
     }
 
     /** The same for a node that wants to remember whether it ever was among the voters. */
-    boolean noteConfiguration(RaftMetadata.Voters configuration, String self) {
+    public boolean noteConfiguration(RaftMetadata.Voters configuration, String self) {
         return change(old -> {
             RaftMetadata counted = configuration.voters().contains(self) ? old.counting() : old;
             return configuration.isAtLeast(

@@ -1,5 +1,6 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.log;
 
+import io.whatnot.node.raft.RaftMember;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
  * @param longestTtlMillis no session or lease of which it knows had a longer ttl
  * @param membership what it knows of its own membership, and where others are reached
  */
-record RaftMetadata(
+public record RaftMetadata(
         String cluster,
         String node,
         long incarnation,
@@ -35,7 +36,7 @@ record RaftMetadata(
         long epoch,
         long longestTtlMillis,
         Membership membership) {
-    RaftMetadata {
+    public RaftMetadata {
         founders = Map.copyOf(founders);
     }
 
@@ -48,22 +49,22 @@ record RaftMetadata(
      * @param old the voters it takes the place of, while both have a say; else none
      * @param learners who has everything and no say
      */
-    record Voters(long term, long index, List<String> voters, List<String> old, List<String> learners) {
+    public record Voters(long term, long index, List<String> voters, List<String> old, List<String> learners) {
         static final Voters NONE = new Voters(0, 0, List.of(), List.of());
 
-        Voters {
+        public Voters {
             voters = voters.stream().sorted().toList();
             old = old.stream().sorted().toList();
             learners = learners.stream().sorted().toList();
         }
 
         /** Without learners. */
-        Voters(long term, long index, List<String> voters, List<String> old) {
+        public Voters(long term, long index, List<String> voters, List<String> old) {
             this(term, index, voters, old, List.of());
         }
 
         /** Everybody, with a say or without. */
-        List<String> members() {
+        public List<String> members() {
             return Stream.concat(all().stream(), learners.stream())
                     .distinct()
                     .sorted()
@@ -71,7 +72,7 @@ record RaftMetadata(
         }
 
         /** Everybody who has a say. */
-        List<String> all() {
+        public List<String> all() {
             TreeMap<String, Boolean> all = new TreeMap<>();
             voters.forEach(voter -> all.put(voter, true));
             old.forEach(voter -> all.put(voter, true));
@@ -79,7 +80,7 @@ record RaftMetadata(
         }
 
         /** Whether its entry is not before that of another. */
-        boolean isAtLeast(long otherTerm, long otherIndex) {
+        public boolean isAtLeast(long otherTerm, long otherIndex) {
             return term != otherTerm ? term > otherTerm : index >= otherIndex;
         }
     }
@@ -91,10 +92,10 @@ record RaftMetadata(
      * @param counted whether it has been among the voters of a configuration
      * @param known members, present or former, by what they said of themselves
      */
-    record Membership(boolean joined, boolean counted, List<RaftMember> known) {
+    public record Membership(boolean joined, boolean counted, List<RaftMember> known) {
         static final Membership NONE = new Membership(false, false, List.of());
 
-        Membership {
+        public Membership {
             known = known.stream()
                     .sorted(Comparator.comparing(RaftMember::raft))
                     .toList();
@@ -102,7 +103,7 @@ record RaftMetadata(
     }
 
     /** Of a node that never was anything. */
-    static RaftMetadata blank(String cluster, String node, long nonce) {
+    public static RaftMetadata blank(String cluster, String node, long nonce) {
         return new RaftMetadata(cluster, node, 0, nonce, Map.of(), false, 0, "", Voters.NONE, 0, 0, Membership.NONE);
     }
 
@@ -123,7 +124,7 @@ record RaftMetadata(
     }
 
     /** It founds a cluster, with these: from now on it is a voter. */
-    RaftMetadata founding(Map<String, Long> founders) {
+    public RaftMetadata founding(Map<String, Long> founders) {
         Membership counted = new Membership(false, true, membership.known);
         Voters founding = new Voters(0, 0, List.copyOf(founders.keySet()), List.of());
         return new RaftMetadata(
@@ -141,7 +142,7 @@ record RaftMetadata(
                 counted);
     }
 
-    RaftMetadata withVote(long term, String votedFor) {
+    public RaftMetadata withVote(long term, String votedFor) {
         return new RaftMetadata(
                 cluster,
                 node,
@@ -157,7 +158,7 @@ record RaftMetadata(
                 membership);
     }
 
-    RaftMetadata withConfiguration(Voters configuration) {
+    public RaftMetadata withConfiguration(Voters configuration) {
         return new RaftMetadata(
                 cluster,
                 node,
@@ -174,7 +175,7 @@ record RaftMetadata(
     }
 
     /** Of those that are larger than what is known. */
-    RaftMetadata withAtLeast(long epoch, long longestTtlMillis) {
+    public RaftMetadata withAtLeast(long epoch, long longestTtlMillis) {
         return new RaftMetadata(
                 cluster,
                 node,
@@ -207,7 +208,7 @@ record RaftMetadata(
     }
 
     /** It comes to a cluster that is there. */
-    RaftMetadata joining() {
+    public RaftMetadata joining() {
         return withMembership(new Membership(true, membership.counted, membership.known));
     }
 
@@ -216,7 +217,7 @@ record RaftMetadata(
         return withMembership(new Membership(membership.joined, true, membership.known));
     }
 
-    RaftMetadata withKnown(List<RaftMember> known) {
+    public RaftMetadata withKnown(List<RaftMember> known) {
         return withMembership(new Membership(membership.joined, membership.counted, known));
     }
 }

@@ -1,4 +1,4 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.log;
 
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import com.alipay.sofa.jraft.util.StorageOptionsFactory;

@@ -1,15 +1,15 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.log;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.storage.LogStorage;
-import io.whatnot.node.raft.RaftMetadata.Voters;
+import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** JRaft's log wherever it is kept, with the sum of what its entries take: snapshots and refusals go by that. */
-interface SizedLogStorage extends LogStorage {
+public interface SizedLogStorage extends LogStorage {
     /** What an entry takes beside its bytes, about. */
     int ENTRY_BYTES = 150;
 

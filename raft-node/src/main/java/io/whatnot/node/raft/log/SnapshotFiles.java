@@ -1,11 +1,11 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.log;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import io.whatnot.core.state.ImageReader;
 import io.whatnot.core.state.ImageWriter;
 import io.whatnot.core.state.State;
-import io.whatnot.node.raft.RaftMetadata.Voters;
+import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -21,17 +21,21 @@ import java.util.Map;
  * The files of a snapshot: the state's image, and where in the log it belongs. JRaft has the latter in a file of its own,
  * which has no checksum; a snapshot where the two differ is refused like one whose image is damaged.
  */
-final class SnapshotFiles {
+public final class SnapshotFiles {
     private static final String IMAGE = "image";
     private static final String POSITION = "position";
 
     /** What {@link #write} writes. */
-    static final List<String> NAMES = List.of(IMAGE, POSITION);
+    public static final List<String> NAMES = List.of(IMAGE, POSITION);
 
     private SnapshotFiles() {}
 
-    /** @param sync whether it is to be on disk when this returns */
-    static void write(State state, SnapshotMeta meta, Path folder, boolean sync) throws IOException {
+    /**
+     * Writes a snapshot of the state into a folder.
+     *
+     * @param sync whether it is to be on disk when this returns
+     */
+    public static void write(State state, SnapshotMeta meta, Path folder, boolean sync) throws IOException {
         Path image = folder.resolve(IMAGE);
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(image), 1 << 16)) {
             ImageWriter.write(state, out);
@@ -47,9 +51,10 @@ final class SnapshotFiles {
      * @param names what JRaft says are its files; one that an older version made has no position
      * @throws IOException if anything of it is missing or damaged
      * @throws io.whatnot.core.state.UnsupportedLevelException if it is of a feature level that this software doesn't know */
-    static State read(SnapshotMeta meta, Path folder, Collection<String> names, int levelMax) throws IOException {
+    public static State read(SnapshotMeta meta, Path folder, Collection<String> names, int levelMax)
+            throws IOException {
         if (!names.contains(IMAGE) || !NAMES.containsAll(names)) {
-            throw new IOException("its files are said to be " + names + ", and should be " + NAMES);
+            throw new IOException("it has the files " + names + ", but should have " + NAMES);
         }
         if (names.contains(POSITION)) {
             CheckedFile position = position(folder);
@@ -73,7 +78,7 @@ final class SnapshotFiles {
     private static CheckedFile position(Path folder) {
         return new CheckedFile(
                 folder.resolve(POSITION),
-                "It says where in the log the snapshot belongs",
+                "It contains the snapshot's position in the log",
                 "It belongs to the snapshot");
     }
 
@@ -87,7 +92,7 @@ final class SnapshotFiles {
     }
 
     /** The configuration as of a snapshot. */
-    static Voters voters(SnapshotMeta meta) {
+    public static Voters voters(SnapshotMeta meta) {
         return new Voters(
                 meta.getLastIncludedTerm(),
                 meta.getLastIncludedIndex(),

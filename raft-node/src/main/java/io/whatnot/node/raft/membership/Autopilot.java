@@ -1,4 +1,4 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.membership;
 
 import io.whatnot.core.engine.ReplicatedLog.MemberChange;
 import io.whatnot.core.engine.ReplicatedLog.MemberOutcome;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * does it, one at a time, and by the rules that an operator's changes follow: so never below a quorum, nor while another
  * voter is without its memory. The time begins anew with each leader.
  */
-final class Autopilot {
+public final class Autopilot {
     private static final Logger LOG = LoggerFactory.getLogger(Autopilot.class);
 
     private static final long PAUSE_MILLIS = 1_000;
@@ -60,7 +60,7 @@ final class Autopilot {
     private volatile boolean closed;
 
     /** @param deadMillis for how long a voter has not answered when it is replaced; 0: nobody is */
-    Autopilot(
+    public Autopilot(
             long deadMillis,
             String self,
             Peers members,
@@ -75,13 +75,13 @@ final class Autopilot {
         this.scheduler = scheduler;
     }
 
-    void begin() {
+    public void begin() {
         if (deadMillis > 0) {
             scheduler.schedule(PAUSE_MILLIS, this::look);
         }
     }
 
-    void close() {
+    public void close() {
         closed = true;
     }
 
@@ -136,17 +136,19 @@ final class Autopilot {
             }
             String learner = waiting();
             if (learner == null) {
-                LOG.debug("{} is dead, and no learner that has caught up waits", members.nameOf(voter));
+                LOG.debug(
+                        "{} is dead, but there is no learner that has caught up and could replace it",
+                        members.nameOf(voter));
                 return;
             }
             LOG.warn(
-                    "{} has not answered for {} ms; {} takes its place",
+                    "{} has not answered for {} ms, so {} replaces it",
                     members.nameOf(voter),
                     TimeUnit.NANOSECONDS.toMillis(now - heard),
                     members.nameOf(learner));
             changes.change(
                     new MemberChange(MemberChange.Action.REPLACE, voter, learner),
-                    result -> LOG.info("the place of {} was to be taken: {}", members.nameOf(voter), result));
+                    result -> LOG.info("result of replacing {}: {}", members.nameOf(voter), result));
             return;
         }
     }

@@ -1,4 +1,4 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.membership;
 
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
@@ -6,7 +6,13 @@ import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.Endpoints;
-import io.whatnot.node.raft.RaftMetadata.Voters;
+import io.whatnot.node.raft.FatalError;
+import io.whatnot.node.raft.RaftMember;
+import io.whatnot.node.raft.log.MetadataStorage;
+import io.whatnot.node.raft.log.RaftMetadata;
+import io.whatnot.node.raft.log.RaftMetadata.Voters;
+import io.whatnot.node.raft.transport.PeerIds;
+import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.v1.RaftMessages.WhoRequest;
 import io.whatnot.node.raft.v1.RaftMessages.WhoResponse;
 import java.util.ArrayList;
@@ -29,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>A node that finds no leader asks in the same way whether it still is a member, and stops if the leader says that it
  * is none: one that was removed while it was away must not wait for ever, nor stand for election.
  */
-final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers {
+public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers {
     private static final Logger LOG = LoggerFactory.getLogger(Members.class);
 
     private static final long PAUSE_MILLIS = 250;
@@ -62,7 +68,7 @@ final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers {
         boolean knowsLeader();
 
         /** Whether it has lost its memory, and not come by it again. */
-        boolean isAmnesiac();
+        boolean hasLostState();
 
         /** How far it has applied the log. */
         long appliedIndex();
@@ -92,7 +98,7 @@ final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers {
     private List<String> told = List.of();
     private volatile boolean closed;
 
-    Members(
+    public Members(
             RaftMember self,
             List<RaftMember> settings,
             MetadataStorage metadata,
@@ -110,18 +116,26 @@ final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers {
         this.here = here;
     }
 
+    /** Who has asked last who this node is, which only members of a cluster do; nobody if nobody has. */
+    public List<String> lastAsker() {
+        return Endpoints.isOne(asker) ? List.of(asker) : List.of();
+    }
+
+    /** That one belongs to the cluster that this node is to join. */
+    public void heardOf(String raft) {
+        asker = raft;
+    }
+
     /**
      * A node that joins with a blank disk goes on when a member says that no voter is known by its endpoint. If there is one,
      * it is that voter, and has lost its disk: it must not vote as if it had not.
      */
-    void join(Runnable goOn) {
+    public void join(Runnable goOn) {
         if (closed) {
             return;
         }
         List<String> known = new ArrayList<>(others());
-        if (Endpoints.isOne(asker) && !known.contains(asker)) {
-            known.add(asker);
-        }
+        lastAsker().stream().filter(last -> !known.contains(last)).forEach(known::add);
         List<CompletableFuture<WhoResponse>> asked =
                 known.stream().map(this::ask).toList();
         CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
@@ -134,14 +148,13 @@ final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers {
                 .map(CompletableFuture::join)
                 .toList();
         if (answers.stream().anyMatch(WhoResponse::getVoter)) {
-            fatal.stop(
-                    "the cluster has a voter at " + self.raft() + " already, and this node's data folder knows nothing"
-                            + " of it: it is new, or was emptied. As the voter it was this node would forget what it has promised."
-                            + " Put its raft-metadata back; or have the voter removed, and start this node under a new name, with"
-                            + " another endpoint for nodes");
+            fatal.stop("the cluster already has a voter at " + self.raft()
+                    + ", but this node's data folder is new or was emptied, so this node no longer knows how it"
+                    + " has voted. Restore its raft-metadata; or remove the voter from the cluster, and start"
+                    + " this node under a new name, with another endpoint for nodes");
         } else if (answers.isEmpty() && !asked.isEmpty()) {
             if (joinRounds++ % LEADERLESS == 0) {
-                LOG.warn("no member answers yet; asked: {}", others());
+                LOG.warn("no member has answered yet; asked: {}", others());
             }
             scheduler.schedule(PAUSE_MILLIS, () -> join(goOn));
         } else {
@@ -150,11 +163,11 @@ final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers {
     }
 
     /** From now on it looks after who is not known, and whether this node is a member. */
-    void begin() {
+    public void begin() {
         scheduler.schedule(PAUSE_MILLIS, this::look);
     }
 
-    void close() {
+    public void close() {
         closed = true;
     }
 
@@ -165,21 +178,20 @@ final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers {
     }
 
     /** All members but this one, by where nodes reach them; before there is a configuration those of the settings. */
-    List<String> others() {
+    public List<String> others() {
         List<String> all = configuration().members();
         return (all.isEmpty() ? List.copyOf(settings.keySet()) : all)
                 .stream().filter(raft -> !raft.equals(self.raft())).toList();
     }
 
     /** All members, this one too, likewise. */
-    List<String> all() {
+    public List<String> all() {
         List<String> all = configuration().members();
         return all.isEmpty() ? List.copyOf(settings.keySet()) : all;
     }
 
     /** Whose endpoint that is; null if that is not known. */
-    @Nullable
-    RaftMember at(String raft) {
+    public @Nullable RaftMember at(String raft) {
         RaftMember member = settings.get(raft);
         if (member != null) {
             return member;
@@ -239,7 +251,7 @@ final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers {
         WhoRequest request = WhoRequest.newBuilder().setNode(self.raft()).build();
         try {
             client.invokeAsync(
-                    RaftLog.peer(raft).getEndpoint(),
+                    PeerIds.of(raft).getEndpoint(),
                     request,
                     new InvokeContext(),
                     (response, failure) -> answered(raft, time, asked, response, failure),
@@ -261,7 +273,7 @@ final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers {
                 asked.complete(who);
             } else {
                 if (strange.size() < KNOWN_MAX && strange.add(wrong)) {
-                    LOG.warn("{}; it is not believed", wrong);
+                    LOG.warn("{}; ignoring it", wrong);
                 }
                 asked.completeExceptionally(new NotWho(wrong));
             }
@@ -269,30 +281,31 @@ final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers {
             scheduler.schedule(PAUSE_MILLIS, () -> ask(raft, time + 1, asked));
         } else {
             asked.completeExceptionally(
-                    failure == null ? new IllegalStateException(raft + " answers something else") : failure);
+                    failure == null ? new IllegalStateException(raft + " gave an invalid answer") : failure);
         }
     }
 
     /** Why that can't be who it says it is; null if it can. */
     private @Nullable String wrong(String raft, WhoResponse who) {
         if (!who.getRaft().equals(raft)) {
-            return "the node at " + raft + " says that others reach it at \"" + who.getRaft() + "\"";
+            return "the node at " + raft + " says that its endpoint for nodes is \"" + who.getRaft() + "\"";
         }
         if (!who.getName().matches(NAME) || !Endpoints.isOne(who.getClient())) {
-            return "the node at " + raft + " says that it is \"" + who.getName() + "\" and clients reach it at \""
-                    + who.getClient() + "\", which are no name and no endpoint";
+            return "the node at " + raft + " says that its name is \"" + who.getName()
+                    + "\" and its endpoint for clients \"" + who.getClient() + "\", which are not valid";
         }
         RaftMember set = settings.get(raft);
         if (set != null && !set.name().equals(who.getName())) {
-            return "the node at " + raft + " says that it is " + who.getName()
-                    + ", and the settings of this node call it " + set.name();
+            return "the node at " + raft + " says that its name is " + who.getName()
+                    + ", but in this node's settings it is " + set.name();
         }
         for (RaftMember other : everybody()) {
             boolean taken = other.name().equals(who.getName()) || other.client().equals(who.getClient());
             if (taken && !other.raft().equals(raft) && all().contains(other.raft())) {
-                return "the node at " + raft + " says that it is " + who.getName() + " and clients reach it at "
-                        + who.getClient() + ", but the member at " + other.raft() + " is " + other.name() + " at "
-                        + other.client() + ": no two may have the same name or endpoint";
+                return "the node at " + raft + " says that its name is " + who.getName()
+                        + " and its endpoint for clients " + who.getClient() + ", but the member at " + other.raft()
+                        + " has the name " + other.name() + " and the endpoint " + other.client()
+                        + ": all members need different names and endpoints";
             }
         }
         return null;
@@ -308,7 +321,7 @@ final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers {
             return;
         }
         metadata.change(old -> old.withKnown(with(old.membership().known(), member)));
-        LOG.info("{} is at {} for nodes and at {} for clients", member.name(), member.raft(), member.client());
+        LOG.info("{} has the endpoint {} for nodes and {} for clients", member.name(), member.raft(), member.client());
     }
 
     private List<RaftMember> with(List<RaftMember> known, RaftMember member) {
@@ -362,7 +375,7 @@ final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers {
 
     private void heard(String raft, @Nullable WhoResponse who, @Nullable Throwable failure) {
         if (who == null) {
-            LOG.debug("{} does not say who it is: {}", raft, failure == null ? "" : failure.getMessage());
+            LOG.debug("{} does not tell its name and endpoints: {}", raft, failure == null ? "" : failure.getMessage());
             return;
         }
         if (configuration().members().contains(raft)) {
@@ -377,11 +390,10 @@ final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers {
     }
 
     /** What a node is told that is no member any more. */
-    static String removed(String name) {
+    public static String removed(String name) {
         return name
-                + " was removed from the cluster and is no member of it any more: the others go on without it. To let"
-                + " this machine take part again add it as a new node, under a new name, with an empty data folder and"
-                + " another endpoint for nodes, started with --join";
+                + " was removed from the cluster. To use this machine again, add a new node: start it with"
+                + " --join, a new name, an empty data folder and another endpoint for nodes";
     }
 
     // ---- the node that is asked
@@ -401,10 +413,11 @@ final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers {
                 .setClient(self.client())
                 .setJoined(known.membership().joined())
                 .setCounted(known.membership().counted())
-                .setAmnesiac(here.isAmnesiac())
+                .setAmnesiac(here.hasLostState())
                 .setLeads(here.leads())
                 .setMember(here.counts(request.getNode()))
                 .setVoter(known.configuration().all().contains(request.getNode()))
+                .addAllVoters(known.configuration().all())
                 .setTerm(known.term())
                 .setAppliedIndex(here.appliedIndex())
                 .setLongestTtlMillis(known.longestTtlMillis())

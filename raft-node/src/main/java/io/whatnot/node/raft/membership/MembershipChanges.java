@@ -1,4 +1,4 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.membership;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
@@ -7,6 +7,7 @@ import io.whatnot.core.engine.ReplicatedLog.MemberChange;
 import io.whatnot.core.engine.ReplicatedLog.MemberOutcome;
 import io.whatnot.core.engine.ReplicatedLog.MemberOutcome.Kind;
 import io.whatnot.core.wire.Endpoints;
+import io.whatnot.node.raft.Threads;
 import io.whatnot.node.raft.v1.RaftMessages.WhoResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * that a slow newcomer never is in the way of the others. What is so already is done, so a change that was broken off by
  * a change of leaders is simply asked for again.
  */
-final class MembershipChanges implements Autopilot.Changes {
+public final class MembershipChanges implements Autopilot.Changes {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipChanges.class);
 
     static final int VOTERS_MAX = 9;
@@ -37,6 +39,7 @@ final class MembershipChanges implements Autopilot.Changes {
     private static final long CATCH_UP_MILLIS = 600_000;
     private static final long SILENT_MILLIS = 10_000;
     private static final long POLL_MILLIS = 50;
+    private static final long KNOWN_MILLIS = 2;
 
     /** The consensus of this node, which leads. */
     interface Consensus {
@@ -102,18 +105,18 @@ final class MembershipChanges implements Autopilot.Changes {
     private @Nullable UnderWay underWay;
     private volatile @Nullable String concerned;
 
-    MembershipChanges(String self, Members members, Consensus consensus) {
+    public MembershipChanges(String self, Members members, Consensus consensus) {
         this.self = self;
         this.members = members;
         this.consensus = consensus;
     }
 
-    void close() {
+    public void close() {
         thread.shutdownNow();
     }
 
     /** Whether a node is about to become a member, or another kind of member. */
-    boolean concerns(String raft) {
+    public boolean concerns(String raft) {
         return raft.equals(concerned);
     }
 
@@ -138,7 +141,7 @@ final class MembershipChanges implements Autopilot.Changes {
                 return;
             }
         }
-        told.accept(new MemberOutcome(Kind.NOT_NOW, "another change of members is under way: " + now.change));
+        told.accept(new MemberOutcome(Kind.NOT_NOW, "another change of members is in progress: " + now.change));
     }
 
     private void run(MemberChange change) {
@@ -149,11 +152,11 @@ final class MembershipChanges implements Autopilot.Changes {
             LOG.info("{} is done", change);
             outcome = MemberOutcome.DONE;
         } catch (NotDone e) {
-            LOG.info("{} is not done: {}", change, e.getMessage());
+            LOG.info("{} failed: {}", change, e.getMessage());
             outcome = new MemberOutcome(e.kind, String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            outcome = new MemberOutcome(Kind.UNKNOWN, "the leader stops");
+            outcome = new MemberOutcome(Kind.UNKNOWN, "the leader is stopping");
         } catch (RuntimeException e) {
             LOG.error("{} failed", change, e);
             outcome = new MemberOutcome(Kind.UNKNOWN, "the leader failed: " + e);
@@ -190,9 +193,9 @@ final class MembershipChanges implements Autopilot.Changes {
         if (isEndpoint) {
             return named;
         }
-        throw NotDone.wrong("\"" + nameOrRaft + "\" is no member; there are "
+        throw NotDone.wrong("\"" + nameOrRaft + "\" is not a member; the members are "
                 + members.all().stream().map(members::nameOf).sorted().toList()
-                + "; one that is not a member yet is named by host:port, where other nodes reach it");
+                + ". For a new node, give its endpoint for other nodes, host:port");
     }
 
     // ---- in
@@ -217,12 +220,13 @@ final class MembershipChanges implements Autopilot.Changes {
             return;
         }
         if (consensus.learners().size() >= LEARNERS_MAX) {
-            throw new NotDone(Kind.TOO_MANY, "there are " + LEARNERS_MAX + " learners, as many as may be");
+            throw new NotDone(
+                    Kind.TOO_MANY, "the cluster already has " + LEARNERS_MAX + " learners, which is the maximum");
         }
         WhoResponse who = newcomer(raft);
         concerned = raft;
         members.learn(who);
-        step("to add " + who.getName() + " as a learner", done -> consensus.addLearner(raft, done));
+        addLearner("to add " + who.getName() + " as a learner", raft);
     }
 
     /** Who is there, if it may become a member. */
@@ -232,16 +236,22 @@ final class MembershipChanges implements Autopilot.Changes {
             who = members.ask(raft).get();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof Members.NotWho) {
-                throw NotDone.wrong(
-                        reason(e) + ". Start it under a name and endpoints of its own, and add it by these");
+                throw NotDone.wrong(reason(e) + ". Start it with its own name and endpoints, and add it again");
             }
             throw NotDone.later("the node at " + raft + " can't be added: " + reason(e)
-                    + ". Start it, with --join and an empty data folder, before it is added");
+                    + ". First start it with --join and an empty data folder, and give its endpoint for other nodes");
+        }
+        if (MembershipRules.isOfAnotherCluster(who, consensus.voters())) {
+            throw NotDone.wrong(
+                    who.getName() + " at " + raft + " belongs to another cluster of the same name, whose voters"
+                            + " are " + who.getVotersList()
+                            + ". To move it to this cluster, remove it from that one, and start it"
+                            + " under a new name, with an empty data folder and another endpoint for nodes");
         }
         if (who.getCounted()) {
-            throw NotDone.wrong(who.getName() + " at " + raft + " has been a voter before, and is none now: it may have"
-                    + " promised what it does not remember. Start it under a new name, with an empty data folder and"
-                    + " another endpoint for nodes");
+            throw NotDone.wrong(who.getName() + " at " + raft
+                    + " was a voter before, and may have cast votes that it does not know any more. Start it"
+                    + " under a new name, with an empty data folder and another endpoint for nodes");
         }
         if (!who.getJoined()) {
             throw NotDone.wrong(who.getName() + " at " + raft + " was not started to join a cluster; start it with"
@@ -256,23 +266,27 @@ final class MembershipChanges implements Autopilot.Changes {
         }
         String name = members.nameOf(raft);
         if (!consensus.learners().contains(raft)) {
-            throw NotDone.wrong(name + " is no learner; add it first");
+            throw NotDone.wrong(name + " is not a learner; add it first");
         }
         if (consensus.voters().size() >= VOTERS_MAX) {
             throw new NotDone(
                     Kind.TOO_MANY,
-                    "there are " + VOTERS_MAX + " voters, as many as may be; " + name + " can be a learner");
+                    "the cluster already has " + VOTERS_MAX + " voters, which is the maximum; " + name
+                            + " can stay a learner");
         }
         concerned = raft;
         awaitCaughtUp(raft, name);
         allow(MembershipRules.addition(views()));
         // A learner's replication does not count for commitment: JRaft has to begin anew with it as a voter.
-        step("to let " + name + " be no learner", done -> consensus.removeLearner(raft, done));
+        removeLearner("to remove " + name + " as a learner", raft);
         try {
-            step("to make " + name + " a voter", done -> consensus.addVoter(raft, done));
+            step(
+                    "to make " + name + " a voter",
+                    done -> consensus.addVoter(raft, done),
+                    () -> consensus.voters().contains(raft));
         } catch (NotDone e) {
             if (consensus.leads() && !consensus.voters().contains(raft)) {
-                step("to let " + name + " be a learner again", done -> consensus.addLearner(raft, done));
+                addLearner("to make " + name + " a learner again", raft);
             }
             throw e;
         }
@@ -311,13 +325,17 @@ final class MembershipChanges implements Autopilot.Changes {
     private void remove(String raft) throws NotDone, InterruptedException {
         String name = members.nameOf(raft);
         if (consensus.learners().contains(raft)) {
-            step("to remove " + name, done -> consensus.removeLearner(raft, done));
+            removeLearner("to remove " + name, raft);
         } else if (consensus.voters().contains(raft)) {
             if (consensus.voters().size() == 1) {
-                throw NotDone.wrong(name + " is the only voter, without which there is no cluster; stop it instead");
+                throw NotDone.wrong(
+                        name + " is the only voter, and can't be removed; to end the cluster, stop the node");
             }
             allow(MembershipRules.removal(views(), raft));
-            step("to remove " + name, done -> consensus.removeVoter(raft, done));
+            step(
+                    "to remove " + name,
+                    done -> consensus.removeVoter(raft, done),
+                    () -> !consensus.voters().contains(raft));
         }
     }
 
@@ -325,7 +343,7 @@ final class MembershipChanges implements Autopilot.Changes {
     private void replace(String old, String nameOrRaft) throws NotDone, InterruptedException {
         String raft = member(nameOrRaft);
         if (raft.equals(old)) {
-            throw NotDone.wrong(members.nameOf(raft) + " can't take its own place");
+            throw NotDone.wrong(members.nameOf(raft) + " can't replace itself");
         }
         if (!consensus.voters().contains(raft)) {
             admit(raft);
@@ -351,12 +369,12 @@ final class MembershipChanges implements Autopilot.Changes {
             return;
         }
         if (!consensus.voters().contains(raft)) {
-            throw NotDone.wrong(name + " is no voter; only voters lead");
+            throw NotDone.wrong(name + " is not a voter, and can't be the leader");
         }
         MembershipRules.Voter view = view(raft).join();
         if (!view.isWell()) {
             throw NotDone.later(
-                    name + (view.answers() ? " has lost its memory and has not caught up yet" : " does not answer"));
+                    name + (view.answers() ? " has lost its data and has not caught up yet" : " does not answer"));
         }
         Status status = consensus.transfer(raft);
         if (!status.isOk()) {
@@ -365,10 +383,10 @@ final class MembershipChanges implements Autopilot.Changes {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SILENT_MILLIS);
         while (!raft.equals(consensus.leader())) {
             if (consensus.leads()) {
-                throw NotDone.later(name + " did not take over in time");
+                throw NotDone.later(name + " did not become the leader in time");
             }
             if (System.nanoTime() - end > 0) {
-                throw NotDone.unknown("nobody has taken over yet");
+                throw NotDone.unknown("there is no new leader yet");
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS / 10);
         }
@@ -378,7 +396,7 @@ final class MembershipChanges implements Autopilot.Changes {
 
     private void requireLeading() throws NotDone {
         if (!consensus.leads()) {
-            throw NotDone.unknown("this node does not lead any more");
+            throw NotDone.unknown("this node is no longer the leader");
         }
     }
 
@@ -410,8 +428,28 @@ final class MembershipChanges implements Autopilot.Changes {
                         new MembershipRules.Voter(raft, name, failure == null, failure == null && who.getAmnesiac()));
     }
 
-    /** One change of the configuration, until it is committed. */
-    private void step(String what, Consumer<Closure> begin) throws NotDone, InterruptedException {
+    private void addLearner(String what, String raft) throws NotDone, InterruptedException {
+        step(
+                what,
+                done -> consensus.addLearner(raft, done),
+                () -> consensus.learners().contains(raft));
+    }
+
+    private void removeLearner(String what, String raft) throws NotDone, InterruptedException {
+        step(
+                what,
+                done -> consensus.removeLearner(raft, done),
+                () -> !consensus.learners().contains(raft));
+    }
+
+    /**
+     * Changes the configuration once, and waits until that is committed and this node knows it. The others may commit it before it is on this
+     * node's own disk, and the next step goes by what is there.
+     *
+     * @param isKnown whether this node knows
+     */
+    private void step(String what, Consumer<Closure> begin, BooleanSupplier isKnown)
+            throws NotDone, InterruptedException {
         requireLeading();
         CompletableFuture<Status> done = new CompletableFuture<>();
         begin.accept(done::complete);
@@ -427,7 +465,11 @@ final class MembershipChanges implements Autopilot.Changes {
             throw NotDone.later("it was not possible " + what + ": " + status.getErrorMsg());
         }
         if (!status.isOk()) {
-            throw NotDone.unknown("it is not sure " + what + ": " + status.getErrorMsg());
+            throw NotDone.unknown("it is not known whether it was possible " + what + ": " + status.getErrorMsg());
+        }
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STEP_MILLIS);
+        while (!isKnown.getAsBoolean() && consensus.leads() && System.nanoTime() - end < 0) {
+            TimeUnit.MILLISECONDS.sleep(KNOWN_MILLIS);
         }
     }
 

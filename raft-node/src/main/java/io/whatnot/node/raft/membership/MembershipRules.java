@@ -1,5 +1,7 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.membership;
 
+import io.whatnot.node.raft.v1.RaftMessages.WhoResponse;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,11 @@ final class MembershipRules {
         }
     }
 
+    /** Whether a node belongs to a cluster of other voters than these: two clusters of one name have met. */
+    static boolean isOfAnotherCluster(WhoResponse who, List<String> voters) {
+        return who.getVotersCount() > 0 && Collections.disjoint(who.getVotersList(), voters);
+    }
+
     /** Why a node may not become a voter besides these; null if it may. It itself is well: that was looked after. */
     static @Nullable String addition(List<Voter> voters) {
         for (Voter voter : voters) {
@@ -49,8 +56,8 @@ final class MembershipRules {
         }
         long well = rest.stream().filter(Voter::isWell).count();
         if (well <= rest.size() / 2) {
-            return "of the " + rest.size() + " voters that would remain " + well
-                    + " answer, which is no majority; start the others first: "
+            return "only " + well + " of the " + rest.size()
+                    + " remaining voters answer, which is not a majority; first start the others: "
                     + rest.stream()
                             .filter(voter -> !voter.isWell())
                             .map(Voter::name)
@@ -61,8 +68,7 @@ final class MembershipRules {
 
     private static String problem(Voter voter) {
         return voter.answers
-                ? voter.name + " has lost its memory and has not caught up yet; voters are changed when it has"
-                : voter.name + " does not answer, and would come back without its memory; voters are changed when it is"
-                        + " back, or has been removed or replaced itself";
+                ? voter.name + " has lost its data and has not caught up yet; wait until it has, and try again"
+                : voter.name + " does not answer; first start it, remove it or replace it";
     }
 }

@@ -1,18 +1,21 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.membership;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
+import io.whatnot.node.raft.log.LostState;
+import io.whatnot.node.raft.log.MetadataStorage;
+import io.whatnot.node.raft.transport.PeerIds;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** What membership is to this node's JRaft, and what this node is to the other members. */
-final class RaftMembership implements Members.Here, MembershipChanges.Consensus {
+public final class RaftMembership implements Members.Here, MembershipChanges.Consensus {
     /** The log of this node, as far as membership needs it. */
-    interface Log {
+    public interface Log {
         /** JRaft; null while this node takes no part. */
         @Nullable
         Node node();
@@ -29,19 +32,19 @@ final class RaftMembership implements Members.Here, MembershipChanges.Consensus 
 
     private final String self;
     private final MetadataStorage metadata;
-    private final Amnesia amnesia;
+    private final LostState lostState;
     private final Log log;
     private @Nullable MembershipChanges changes;
 
-    RaftMembership(String self, MetadataStorage metadata, Amnesia amnesia, Log log) {
+    public RaftMembership(String self, MetadataStorage metadata, LostState lostState, Log log) {
         this.self = self;
         this.metadata = metadata;
-        this.amnesia = amnesia;
+        this.lostState = lostState;
         this.log = log;
     }
 
     /** Those that are about to become members count as such. */
-    void count(MembershipChanges changes) {
+    public void count(MembershipChanges changes) {
         this.changes = changes;
     }
 
@@ -59,8 +62,8 @@ final class RaftMembership implements Members.Here, MembershipChanges.Consensus 
     }
 
     @Override
-    public boolean isAmnesiac() {
-        return amnesia.isAmnesiac();
+    public boolean hasLostState() {
+        return lostState.isLost();
     }
 
     @Override
@@ -111,28 +114,28 @@ final class RaftMembership implements Members.Here, MembershipChanges.Consensus 
 
     @Override
     public void addLearner(String raft, Closure done) {
-        change(done, (node, then) -> node.addLearners(List.of(RaftLog.peer(raft)), then));
+        change(done, (node, then) -> node.addLearners(List.of(PeerIds.of(raft)), then));
     }
 
     @Override
     public void removeLearner(String raft, Closure done) {
-        change(done, (node, then) -> node.removeLearners(List.of(RaftLog.peer(raft)), then));
+        change(done, (node, then) -> node.removeLearners(List.of(PeerIds.of(raft)), then));
     }
 
     @Override
     public void addVoter(String raft, Closure done) {
-        change(done, (node, then) -> node.addPeer(RaftLog.peer(raft), then));
+        change(done, (node, then) -> node.addPeer(PeerIds.of(raft), then));
     }
 
     @Override
     public void removeVoter(String raft, Closure done) {
-        change(done, (node, then) -> node.removePeer(RaftLog.peer(raft), then));
+        change(done, (node, then) -> node.removePeer(PeerIds.of(raft), then));
     }
 
     private void change(Closure done, BiConsumer<Node, Closure> how) {
         Node running = log.node();
         if (running == null) {
-            done.run(new Status(RaftError.EPERM, "the node does not run"));
+            done.run(new Status(RaftError.EPERM, "the node is not running"));
             return;
         }
         try {
@@ -147,7 +150,7 @@ final class RaftMembership implements Members.Here, MembershipChanges.Consensus 
     public Status transfer(String raft) {
         Node running = log.node();
         return running == null
-                ? new Status(RaftError.EPERM, "the node does not run")
-                : running.transferLeadershipTo(RaftLog.peer(raft));
+                ? new Status(RaftError.EPERM, "the node is not running")
+                : running.transferLeadershipTo(PeerIds.of(raft));
     }
 }

@@ -1,11 +1,17 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.recovery;
 
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
-import io.whatnot.node.raft.RaftMetadata.Voters;
+import io.whatnot.node.raft.log.LostState;
+import io.whatnot.node.raft.log.MetadataStorage;
+import io.whatnot.node.raft.log.RaftMetadata;
+import io.whatnot.node.raft.log.RaftMetadata.Voters;
+import io.whatnot.node.raft.transport.PeerIds;
+import io.whatnot.node.raft.transport.RaftStream;
+import io.whatnot.node.raft.transport.VoteInterceptor;
 import io.whatnot.node.raft.v1.RaftMessages.VoteTerms;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The rules are explored exhaustively in the model that docs/amnesia.md tells of.
  */
-final class Elections {
+public final class Elections implements VoteInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(Elections.class);
 
     /** The field of a vote's response that has its {@link VoteTerms}; JRaft does not know it and keeps it. */
@@ -38,29 +44,29 @@ final class Elections {
      * @param term its term
      * @param longestTtlMillis the longest ttl that any voter's disk knows
      */
-    record Unanimous(long term, long longestTtlMillis) {}
+    public record Unanimous(long term, long longestTtlMillis) {}
 
     private final String self;
     private final MetadataStorage metadata;
-    private final Amnesia amnesia;
+    private final LostState lostState;
     private @Nullable Round round;
     private @Nullable Unanimous unanimous;
 
-    Elections(String self, MetadataStorage metadata, Amnesia amnesia) {
+    public Elections(String self, MetadataStorage metadata, LostState lostState) {
         this.self = self;
         this.metadata = metadata;
-        this.amnesia = amnesia;
+        this.lostState = lostState;
     }
 
     // ---- the voter
 
     /** Whether this node knows a configuration; one that joins has none at first, and is not asked for its vote by it. */
-    boolean knowsVoters() {
+    public boolean knowsVoters() {
         return !metadata.metadata().configuration().voters().isEmpty();
     }
 
     /** A granted vote, with what the candidate has to know of this voter. */
-    RequestVoteResponse grant(RequestVoteResponse granted, boolean conditional) {
+    public RequestVoteResponse grant(RequestVoteResponse granted, boolean conditional) {
         RaftMetadata known = metadata.metadata();
         ByteString terms = VoteTerms.newBuilder()
                 .setConditional(conditional)
@@ -88,7 +94,7 @@ final class Elections {
         try {
             return VoteTerms.parseFrom(terms.get(0));
         } catch (InvalidProtocolBufferException e) {
-            LOG.warn("the terms of a vote can't be read", e);
+            LOG.warn("the conditions of a vote can't be read", e);
             return null;
         }
     }
@@ -121,17 +127,19 @@ final class Elections {
      * @return whom to tell instead
      * @throws RemotingException if the candidature can't be made sure of on disk; the vote must not be asked for then
      */
-    RaftStream.Answer standing(String voter, long term, RaftStream.Answer answer) throws RemotingException {
+    @Override
+    public RaftStream.ResponseHandler standing(String voter, long term, RaftStream.ResponseHandler answer)
+            throws RemotingException {
         Round now;
         List<Runnable> stale = List.of();
         synchronized (this) {
             Round last = round;
             if (last == null || last.term < term) {
-                if (!metadata.setTermAndVotedFor(term, RaftLog.peer(self))) {
-                    throw new RemotingException("the candidature in term " + term + " is not on disk");
+                if (!metadata.setTermAndVotedFor(term, PeerIds.of(self))) {
+                    throw new RemotingException("this node's candidacy in term " + term + " is not on disk");
                 }
                 stale = last == null ? List.of() : List.copyOf(last.held);
-                last = new Round(term, amnesia.isAmnesiac(), metadata.metadata());
+                last = new Round(term, lostState.isLost(), metadata.metadata());
                 round = last;
             }
             now = last;
@@ -141,14 +149,18 @@ final class Elections {
     }
 
     private void answered(
-            Round in, String voter, @Nullable Object result, @Nullable Throwable failure, RaftStream.Answer answer) {
+            Round in,
+            String voter,
+            @Nullable Object result,
+            @Nullable Throwable failure,
+            RaftStream.ResponseHandler answer) {
         if (!(result instanceof RequestVoteResponse response) || !response.getGranted() || failure != null) {
             answer.complete(result, failure);
             return;
         }
         VoteTerms terms = terms(response);
         if (terms == null) {
-            LOG.warn("{} grants its vote without saying on what terms; it does not count", voter);
+            LOG.warn("the vote of {} has no conditions; ignoring it", voter);
             answer.complete(response.toBuilder().setGranted(false).build(), null);
             return;
         }
@@ -163,8 +175,7 @@ final class Elections {
             }
             if (in == round && isUnanimous(in)) {
                 LOG.info(
-                        "All voters elect this node in term {}. Some of them had lost their data, so a new epoch"
-                                + " begins.",
+                        "All voters elect this node in term {}. Some of them had lost their data, so a new epoch begins.",
                         in.term);
                 long longest = in.granted.values().stream()
                         .mapToLong(VoteTerms::getLongestTtlMillis)
@@ -192,7 +203,7 @@ final class Elections {
                     && newer
                     && !Set.copyOf(terms.getConfigurationList()).equals(Set.copyOf(in.configuration.all()))) {
                 LOG.warn(
-                        "{} knows a newer configuration than this node, {}: there are voters that were not asked",
+                        "{} has a newer configuration than this node, {}, with voters that this node has not asked",
                         vote.getKey(),
                         terms.getConfigurationList());
                 return false;
@@ -212,8 +223,8 @@ final class Elections {
     }
 
     /** How the election of a term was won, by this node: if by the votes of all, else null. */
-    synchronized @Nullable Unanimous won(long term) {
-        if (amnesia.isAmnesiac() && (unanimous == null || unanimous.term != term)) {
+    public synchronized @Nullable Unanimous won(long term) {
+        if (lostState.isLost() && (unanimous == null || unanimous.term != term)) {
             // A single voter asks nobody. Any other without memory leads by the votes of all alone.
             unanimous = new Unanimous(term, metadata.metadata().longestTtlMillis());
         }
@@ -222,13 +233,13 @@ final class Elections {
     }
 
     /** Whether the epoch that this node was to begin by the votes of all has begun. */
-    synchronized boolean hasBegun(long epoch) {
+    public synchronized boolean hasBegun(long epoch) {
         return unanimous != null && unanimous.term == epoch;
     }
 
     /** Whether this node, should it lead in a term, does so by the votes of all. */
-    synchronized boolean wouldLeadByAll(long term) {
+    public synchronized boolean wouldLeadByAll(long term) {
         Unanimous last = unanimous;
-        return amnesia.isAmnesiac() || (last != null && last.term == term);
+        return lostState.isLost() || (last != null && last.term == term);
     }
 }

@@ -1,4 +1,4 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.recovery;
 
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
@@ -7,6 +7,11 @@ import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.Endpoints;
+import io.whatnot.node.raft.FatalError;
+import io.whatnot.node.raft.log.LostState;
+import io.whatnot.node.raft.membership.Members;
+import io.whatnot.node.raft.transport.PeerIds;
+import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.v1.RaftMessages.RejoinRequest;
 import io.whatnot.node.raft.v1.RaftMessages.RejoinResponse;
 import java.util.List;
@@ -21,14 +26,14 @@ import org.slf4j.LoggerFactory;
  * which appends an entry that says so. When that entry has come to the node, so has everything committed before the
  * leader heard of it.
  */
-final class Rejoin implements RpcProcessor<RejoinRequest> {
+public final class Rejoin implements RpcProcessor<RejoinRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(Rejoin.class);
 
     private static final long PAUSE_MILLIS = 200;
     private static final long ANSWER_MILLIS = 5_000;
 
     /** What the leader does when it hears of a loss. */
-    interface Leading {
+    public interface Leading {
         /** Where the leader is, if it is another; empty if none is known; null if it is this node. */
         @Nullable
         String leaderElsewhere();
@@ -44,7 +49,7 @@ final class Rejoin implements RpcProcessor<RejoinRequest> {
     }
 
     private final Leading leading;
-    private final Amnesia amnesia;
+    private final LostState lostState;
     private final String self;
     private final BooleanSupplier wasVoter;
     private final Supplier<List<String>> members;
@@ -59,9 +64,9 @@ final class Rejoin implements RpcProcessor<RejoinRequest> {
      * @param wasVoter whether this node has been among the voters
      * @param members the others
      */
-    Rejoin(
+    public Rejoin(
             Leading leading,
-            Amnesia amnesia,
+            LostState lostState,
             String self,
             BooleanSupplier wasVoter,
             Supplier<List<String>> members,
@@ -69,7 +74,7 @@ final class Rejoin implements RpcProcessor<RejoinRequest> {
             Scheduler scheduler,
             FatalError fatal) {
         this.leading = leading;
-        this.amnesia = amnesia;
+        this.lostState = lostState;
         this.self = self;
         this.wasVoter = wasVoter;
         this.members = members;
@@ -81,23 +86,23 @@ final class Rejoin implements RpcProcessor<RejoinRequest> {
     // ---- the node that is back
 
     /** Tells whoever leads, until the log says that it was heard. */
-    void begin() {
+    public void begin() {
         scheduler.schedule(PAUSE_MILLIS, this::tell);
     }
 
     private void tell() {
         List<String> others = members.get();
-        if (closed || !amnesia.isAmnesiac() || others.isEmpty()) {
+        if (closed || !lostState.isLost() || others.isEmpty()) {
             return;
         }
         String to = leader != null ? leader : others.get(Math.floorMod(turn++, others.size()));
         leader = null;
         RejoinRequest request = RejoinRequest.newBuilder()
                 .setNode(self)
-                .setIncarnation(amnesia.incarnation())
+                .setIncarnation(lostState.incarnation())
                 .setCounted(wasVoter.getAsBoolean())
                 .build();
-        Endpoint endpoint = RaftLog.peer(to).getEndpoint();
+        Endpoint endpoint = PeerIds.of(to).getEndpoint();
         try {
             client.invokeAsync(
                     endpoint,
@@ -117,15 +122,14 @@ final class Rejoin implements RpcProcessor<RejoinRequest> {
                 return;
             }
             leader = answer.getDone() ? by : Endpoints.isOne(answer.getLeader()) ? answer.getLeader() : null;
-            LOG.debug(
-                    "{} knows that the memory of this node is lost: {} {}", by, answer.getDone(), answer.getProblem());
+            LOG.debug("{} knows that this node has lost its data: {} {}", by, answer.getDone(), answer.getProblem());
         } else if (failure != null) {
-            LOG.debug("{} was not told that the memory of this node is lost: {}", by, failure.getMessage());
+            LOG.debug("{} could not be told that this node has lost its data: {}", by, failure.getMessage());
         }
         scheduler.schedule(PAUSE_MILLIS, this::tell);
     }
 
-    void close() {
+    public void close() {
         closed = true;
     }
 
@@ -143,34 +147,32 @@ final class Rejoin implements RpcProcessor<RejoinRequest> {
 
     private RejoinResponse answer(String node, long incarnation, boolean wasVoter) {
         if (!Endpoints.isOne(node)) {
-            return problem("\"" + node + "\" is no host:port of a node");
+            return problem("\"" + node + "\" is not host:port of a node");
         }
         String elsewhere = leading.leaderElsewhere();
         if (elsewhere != null) {
             return RejoinResponse.newBuilder()
                     .setLeader(elsewhere)
-                    .setProblem("this node does not lead")
+                    .setProblem("this node is not the leader")
                     .build();
         }
         if (!leading.isMember(node)) {
-            return wasVoter ? hopeless(Members.removed(node)) : problem(node + " is no member; add it");
+            return wasVoter ? hopeless(Members.removed(node)) : problem(node + " is not a member; add it");
         }
         long known = leading.knownIncarnation(node);
-        long starts = Amnesia.starts(incarnation);
-        if (Amnesia.starts(known) == starts && known != incarnation) {
-            return hopeless(
-                    "two nodes go by the name of " + node + ", or its raft-metadata was copied: it was heard of after"
-                            + " its start number " + starts
-                            + " as another than this. Stop one of them; if it was a copy, remove the"
-                            + " node from the cluster and add it again under a new name with an empty data folder");
+        long starts = LostState.starts(incarnation);
+        if (LostState.starts(known) == starts && known != incarnation) {
+            return hopeless("there are two nodes with the name " + node
+                    + ", or its raft-metadata was copied: another node with this name has used start number " + starts
+                    + ". Stop one of them. If its data folder is a copy, remove the node from the cluster, and"
+                    + " add it again under a new name with an empty data folder");
         }
         if (known > incarnation) {
-            return hopeless(
-                    "node " + node + " says that it has started " + starts + " times, but was heard of when it had "
-                            + Amnesia.starts(known)
-                            + " times: its raft-metadata is an old copy, which does not know what it has promised"
-                            + " since. Put the latest back; if it is lost, remove the node from the cluster and add it"
-                            + " again under a new name with an empty data folder");
+            return hopeless("node " + node + " says that it has started " + starts + " times, but the cluster knows of "
+                    + LostState.starts(known)
+                    + " starts. So its raft-metadata is an old copy, which lacks later votes. Restore the"
+                    + " latest file. If it is lost, remove the node from the cluster, and add it again under a"
+                    + " new name with an empty data folder");
         }
         if (known < incarnation) {
             LOG.info("{} has restarted with an empty log (start number {}) and gets the data again.", node, starts);

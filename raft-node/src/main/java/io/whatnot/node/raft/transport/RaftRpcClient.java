@@ -1,4 +1,4 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.transport;
 
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
@@ -18,6 +19,7 @@ import io.grpc.ManagedChannel;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.node.net.PeerChannels;
+import io.whatnot.node.raft.CommitNotices;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -27,22 +29,32 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node's way to the Raft servers of the others: to each one stream for entries, in order, one for the parts of snapshots,
  * and, over a connection of its own, one for heartbeats and votes. Streams open when they are needed, and again when they
  * broke.
  */
-final class RaftRpcClient implements RpcClient {
+public final class RaftRpcClient implements RpcClient {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftRpcClient.class);
+
+    private static final long NOTICE_MILLIS = 1_000;
+
     /** One for heartbeats and votes and one for all else, to each node. */
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
     private final Map<String, RaftStream> streams = new ConcurrentHashMap<>();
     private final SystemScheduler scheduler = new SystemScheduler("whatnot-raft-timeouts");
+    /** When the next look for requests whose time is up is due; there is one if a timer runs. */
+    private long nextSweepNanos;
+
+    private Scheduler.@Nullable Timer sweep;
     private @Nullable RaftNodeOptions options;
     private volatile boolean stopped;
 
-    void configure(RaftNodeOptions options) {
+    public void configure(RaftNodeOptions options) {
         this.options = options;
     }
 
@@ -123,18 +135,71 @@ final class RaftRpcClient implements RpcClient {
             throw new RemotingException("this node is stopping");
         }
         String lane = lane(message);
-        RaftStream.Answer answer = answering(callback);
+        RaftStream.ResponseHandler answer = answering(callback, mine.logOnDisk());
         if (message instanceof RequestVoteRequest vote && !vote.getPreVote()) {
-            answer = elections(mine).standing(to, vote.getTerm(), answer);
+            answer = votes(mine).standing(to, vote.getTerm(), answer);
         }
-        RaftStream.Pending pending = new RaftStream.Pending(answer);
-        RaftStream stream = stream(lane, to, mine);
-        long id = stream.send(message, pending);
-        Scheduler.Timer timer = scheduler.schedule(
-                timeoutMs,
-                () -> stream.expire(
-                        id, new InvokeTimeoutException("no answer from " + to + " within " + timeoutMs + " ms")));
-        pending.timer = timer;
+        CommitNotices notices = mine.notices();
+        if (notices != null && message instanceof AppendEntriesRequest append && append.getEntriesCount() > 0) {
+            answer = noting(notices, endpoint, to, append, answer);
+        }
+        long deadlineNanos = scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        stream(lane, to, mine).send(message, answer, deadlineNanos);
+        sweepAt(deadlineNanos);
+    }
+
+    private RaftStream.ResponseHandler noting(
+            CommitNotices notices,
+            Endpoint endpoint,
+            String to,
+            AppendEntriesRequest request,
+            RaftStream.ResponseHandler answer) {
+        notices.appending(to, request, notice -> notice(endpoint, notice));
+        return (result, failure) -> {
+            answer.complete(result, failure);
+            if (result instanceof AppendEntriesResponse appended && appended.getSuccess()) {
+                notices.acknowledged(to, request);
+            }
+        };
+    }
+
+    /** Whatever becomes of it: JRaft's next heartbeat says the same. */
+    private void notice(Endpoint endpoint, AppendEntriesRequest notice) {
+        try {
+            invokeAsync(endpoint, notice, new InvokeContext(), (result, failure) -> {}, NOTICE_MILLIS);
+        } catch (RemotingException e) {
+            LOG.debug("{} could not be notified that entry {} is committed", endpoint, notice.getCommittedIndex(), e);
+        }
+    }
+
+    /**
+     * Looks for requests whose time is up, at that time at the latest. One timer serves all: nearly all requests are answered long
+     * before, and a timer for each would wake a thread for each.
+     */
+    private synchronized void sweepAt(long nanos) {
+        if (sweep != null) {
+            if (nextSweepNanos - nanos <= 0) {
+                return;
+            }
+            sweep.cancel();
+        }
+        nextSweepNanos = nanos;
+        sweep = scheduler.schedule(
+                Math.max(0, TimeUnit.NANOSECONDS.toMillis(nanos - scheduler.nanoTime())) + 1, this::sweep);
+    }
+
+    private void sweep() {
+        synchronized (this) {
+            sweep = null;
+        }
+        long now = scheduler.nanoTime();
+        long left = streams.values().stream()
+                .mapToLong(stream -> stream.expire(now))
+                .min()
+                .orElse(Long.MAX_VALUE);
+        if (left != Long.MAX_VALUE) {
+            sweepAt(now + left);
+        }
     }
 
     private static String lane(Message message) {
@@ -147,18 +212,23 @@ final class RaftRpcClient implements RpcClient {
         return isHeartbeat || message instanceof RequestVoteRequest ? RaftStream.VOTE_LANE : RaftStream.LOG_LANE;
     }
 
-    private static Elections elections(RaftNodeOptions mine) throws RemotingException {
-        Elections elections = mine.elections();
-        if (elections == null) {
+    private static VoteInterceptor votes(RaftNodeOptions mine) throws RemotingException {
+        VoteInterceptor votes = mine.votes();
+        if (votes == null) {
             throw new RemotingException("votes are not asked for here");
         }
-        return elections;
+        return votes;
     }
 
-    private static RaftStream.Answer answering(InvokeCallback callback) {
+    /**
+     * Gives JRaft its answer. That entries were appended it takes on the event loop, so that no other thread has to be woken: it
+     * notes how far the node is, and sends the next entries. All else may take long, as does reading entries from the disk.
+     */
+    private static RaftStream.ResponseHandler answering(InvokeCallback callback, boolean logOnDisk) {
         Executor executor = callback.executor();
         return (result, failure) -> {
-            if (executor == null) {
+            boolean isShort = !logOnDisk && result instanceof AppendEntriesResponse appended && appended.getSuccess();
+            if (executor == null || isShort) {
                 callback.complete(result, failure);
             } else {
                 executor.execute(() -> callback.complete(result, failure));
@@ -186,7 +256,8 @@ final class RaftRpcClient implements RpcClient {
             if (old != null && old.isBroken()) {
                 replaceIfBroken(connection);
             }
-            ManagedChannel channel = channels.computeIfAbsent(connection, absent -> PeerChannels.open(endpoint));
+            ManagedChannel channel =
+                    channels.computeIfAbsent(connection, absent -> PeerChannels.open(endpoint, mine.credentials()));
             channel.resetConnectBackoff();
             return RaftStream.open(channel, mine.cluster(), mine.node(), lane);
         });

@@ -1,15 +1,16 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.transport;
 
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequestHeader;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.ConnectionClosedEventListener;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
+import io.grpc.ServerCredentials;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.whatnot.core.wire.FrameListener;
@@ -19,6 +20,7 @@ import io.whatnot.core.wire.Outbox;
 import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.node.net.BoundedListener;
 import io.whatnot.node.net.PeerChannels;
+import io.whatnot.node.raft.Threads;
 import io.whatnot.node.raft.v1.RaftGrpc;
 import io.whatnot.node.raft.v1.RaftMessages;
 import java.io.IOException;
@@ -31,16 +33,18 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's end of the streams of the others. Requests of a stream are handed to JRaft's processors in their order. When a
+ * A node's end of the streams of the others. Requests of a stream are handed to JRaft's processors in their order: entries on
+ * the event loop that has read them, so that no other thread has to be woken; all else on threads that may wait. When a
  * node opens a stream anew, its old one is ended first: JRaft keeps the order of appends by connection, and must not have
  * it confused by the end of one that is history.
  */
-final class RaftRpcServer implements RpcServer {
+public final class RaftRpcServer implements RpcServer {
     private static final Logger LOG = LoggerFactory.getLogger(RaftRpcServer.class);
 
     private static final long CLOSE_MILLIS = 500;
@@ -53,23 +57,42 @@ final class RaftRpcServer implements RpcServer {
 
     private static final int VOTE_THREADS = 2;
 
+    /** The least time between two warnings of nodes that belong to another cluster. */
+    private static final long STRANGER_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final String cluster;
     private final InetSocketAddress address;
+    private final ServerCredentials credentials;
     private final Executor executor;
     /** Threads for heartbeats and votes alone, so that they are answered while all others are busy. */
     private final ExecutorService votes =
             Executors.newFixedThreadPool(VOTE_THREADS, Threads.named("whatnot-raft-votes-"));
+
+    /**
+     * Held while entries are handed over. JRaft numbers appends as they come, by one thread at a time; a stream that a node
+     * opens anew may have another event loop than its old one, which may not have finished.
+     */
+    private final Object appending = new Object();
 
     private final Map<String, RpcProcessor<?>> processors = new ConcurrentHashMap<>();
     private final List<ConnectionClosedEventListener> closedListeners = new CopyOnWriteArrayList<>();
     /** The latest stream of each node and lane. */
     private final Map<String, Stream> streams = new ConcurrentHashMap<>();
 
+    private final AtomicLong strangerNanos = new AtomicLong(System.nanoTime() - STRANGER_NANOS);
+
     private @Nullable BoundedListener listener;
     private @Nullable Server server;
 
-    RaftRpcServer(String cluster, InetSocketAddress address, Executor executor) {
+    /** A server in plain text. */
+    public RaftRpcServer(String cluster, InetSocketAddress address, Executor executor) {
+        this(cluster, address, InsecureServerCredentials.create(), executor);
+    }
+
+    /** A server that does not listen yet, and secures its connections by what is given. */
+    public RaftRpcServer(String cluster, InetSocketAddress address, ServerCredentials credentials, Executor executor) {
         this.cluster = cluster;
+        this.credentials = credentials;
         this.address = address;
         this.executor = executor;
     }
@@ -77,17 +100,18 @@ final class RaftRpcServer implements RpcServer {
     /** Begins to listen.
      *
      * @throws IOException if it can't, usually because the port is taken */
-    void listen() throws IOException {
-        BoundedListener bounded = new BoundedListener("nodes", CONNECTIONS_MAX, () -> {});
+    public void listen() throws IOException {
+        BoundedListener bounded = new BoundedListener("nodes", CONNECTIONS_MAX, CONNECTIONS_MAX, () -> {});
         listener = bounded;
-        server = bounded.listen(NettyServerBuilder.forAddress(address))
+        server = bounded.listen(NettyServerBuilder.forAddress(address, credentials))
                 .directExecutor()
                 .maxInboundMessageSize(PeerChannels.FRAME_BYTES_MAX)
                 .flowControlWindow(4 << 20)
                 .addService(new RaftGrpc.RaftImplBase() {
                     @Override
                     public StreamObserver<RaftMessages.Frame> exchange(StreamObserver<RaftMessages.Frame> responses) {
-                        return GrpcStreams.server(responses, RaftRpcServer.this::open);
+                        return GrpcStreams.server(
+                                responses, RaftRpcServer.this::open, PeerChannels::callingLoop, () -> {});
                     }
                 })
                 .build()
@@ -95,7 +119,7 @@ final class RaftRpcServer implements RpcServer {
     }
 
     /** Another node has opened a stream. */
-    FrameListener<RaftMessages.Frame> open(FrameStream<RaftMessages.Frame> stream) {
+    public FrameListener<RaftMessages.Frame> open(FrameStream<RaftMessages.Frame> stream) {
         return new Stream(stream);
     }
 
@@ -181,7 +205,12 @@ final class RaftRpcServer implements RpcServer {
         private boolean greet(RaftMessages.Frame frame) {
             if (!frame.hasHello() || !frame.getHello().getCluster().equals(cluster)) {
                 String theirs = frame.getHello().getCluster();
-                LOG.warn("a node of cluster \"{}\" was turned away; this one is of \"{}\"", theirs, cluster);
+                long now = System.nanoTime();
+                long last = strangerNanos.get();
+                if (now - last >= STRANGER_NANOS
+                        && strangerNanos.compareAndSet(last, now)) { // it tries ten times a second
+                    LOG.warn("refused a node of cluster \"{}\"; this node belongs to \"{}\"", theirs, cluster);
+                }
                 stream.fail(new StreamFailure(
                         StreamFailure.Kind.REFUSED, "this is cluster \"" + cluster + "\", not \"" + theirs + "\""));
                 return false;
@@ -202,13 +231,13 @@ final class RaftRpcServer implements RpcServer {
             try {
                 request = RaftMessageCodec.decode(envelope);
             } catch (InvalidProtocolBufferException e) {
-                LOG.warn("{} sent what can't be read: {}", remote, e.getMessage());
+                LOG.warn("{} sent invalid data: {}", remote, e.getMessage());
                 fail(StreamFailure.Kind.PROTOCOL, String.valueOf(e.getMessage()));
                 return;
             }
             RpcProcessor<?> processor = processors.get(request.getClass().getName());
             if (processor == null) {
-                fail(StreamFailure.Kind.PROTOCOL, "nobody here answers " + envelope.getType());
+                fail(StreamFailure.Kind.PROTOCOL, "no handler for " + envelope.getType());
                 return;
             }
             dispatch(processor, request, envelope.getId());
@@ -217,25 +246,14 @@ final class RaftRpcServer implements RpcServer {
         private void answer(long id, Message response) {
             outbox.add(RaftMessageCodec.encode(id, true, response));
             if (outbox.bytes() > UNREAD_BYTES_MAX && !failed) {
-                LOG.warn("{} does not read what it is answered; its stream is cut off", remote);
-                fail(StreamFailure.Kind.TOO_SLOW, "what was answered is not read");
+                LOG.warn("{} does not read its answers; closing its stream", remote);
+                fail(StreamFailure.Kind.TOO_SLOW, "the answers are not read");
             }
         }
 
         private void fail(StreamFailure.Kind kind, String why) {
             failed = true;
             stream.fail(new StreamFailure(kind, why));
-        }
-
-        /** What JRaft wants to know to choose the thread that does the appends of one node in order. */
-        private static Object header(Message request) {
-            return request instanceof AppendEntriesRequest append
-                    ? AppendEntriesRequestHeader.newBuilder()
-                            .setGroupId(append.getGroupId())
-                            .setServerId(append.getServerId())
-                            .setPeerId(append.getPeerId())
-                            .build()
-                    : request;
         }
 
         @SuppressWarnings("unchecked") // a processor is registered under the class of its requests
@@ -260,9 +278,14 @@ final class RaftRpcServer implements RpcServer {
                 votes.execute(() -> processor.handleRequest(context, (T) request));
                 return;
             }
-            Executor chosen = processor.executorSelector() == null
-                    ? processor.executor()
-                    : processor.executorSelector().select(request.getClass().getName(), header(request));
+            if (request instanceof AppendEntriesRequest) {
+                // JRaft puts the entries into a queue for the thread that writes its log, and does not wait for that.
+                synchronized (appending) {
+                    processor.handleRequest(context, (T) request);
+                }
+                return;
+            }
+            Executor chosen = processor.executor();
             (chosen == null ? executor : chosen).execute(() -> processor.handleRequest(context, (T) request));
         }
 

@@ -1,15 +1,16 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.transport;
 
+import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.grpc.ManagedChannel;
-import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
 import io.whatnot.core.wire.GrpcStreams;
 import io.whatnot.core.wire.Outbox;
 import io.whatnot.core.wire.StreamFailure;
+import io.whatnot.node.net.PeerChannels;
 import io.whatnot.node.raft.v1.RaftGrpc;
 import io.whatnot.node.raft.v1.RaftMessages;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** One stream of requests to one node's Raft server, and of their responses. */
-final class RaftStream implements FrameListener<RaftMessages.Frame> {
+public final class RaftStream implements FrameListener<RaftMessages.Frame> {
     /** For what keeps a leader in office, or elects one: it must not wait behind entries and snapshots. */
     static final String VOTE_LANE = "vote";
 
@@ -29,27 +30,12 @@ final class RaftStream implements FrameListener<RaftMessages.Frame> {
     /** A node that takes nothing of that many bytes is given up on, so that they don't pile up. */
     private static final long UNSENT_BYTES_MAX = 64L << 20;
 
-    /** Who waits for a response. */
-    interface Answer {
+    /** Receives the response to a request, or the reason why there is none. */
+    public interface ResponseHandler {
         void complete(@Nullable Object result, @Nullable Throwable failure);
     }
 
-    static final class Pending {
-        private final Answer answer;
-        volatile Scheduler.@Nullable Timer timer;
-
-        Pending(Answer answer) {
-            this.answer = answer;
-        }
-
-        private void complete(@Nullable Object result, @Nullable Throwable failure) {
-            Scheduler.Timer running = timer;
-            if (running != null) {
-                running.cancel();
-            }
-            answer.complete(result, failure);
-        }
-    }
+    private record Pending(ResponseHandler answer, long deadlineNanos) {}
 
     private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
     private final AtomicLong lastId = new AtomicLong();
@@ -62,7 +48,8 @@ final class RaftStream implements FrameListener<RaftMessages.Frame> {
 
     static RaftStream open(ManagedChannel channel, String cluster, String node, String lane) {
         RaftStream opened = new RaftStream();
-        FrameStream<RaftMessages.Frame> stream = GrpcStreams.client(RaftGrpc.newStub(channel)::exchange, opened);
+        FrameStream<RaftMessages.Frame> stream =
+                GrpcStreams.client(RaftGrpc.newStub(channel)::exchange, opened, PeerChannels::callingLoop);
         stream.send(RaftMessages.Frame.newBuilder()
                 .setHello(RaftMessages.Hello.newBuilder()
                         .setCluster(cluster)
@@ -88,30 +75,43 @@ final class RaftStream implements FrameListener<RaftMessages.Frame> {
         return broken;
     }
 
-    /** Sends a request; tells its number. Its answer may be there before this returns. */
-    long send(Message request, Pending waiting) {
+    /** Sends a request. Its answer may be there before this returns. */
+    void send(Message request, ResponseHandler waiting, long deadlineNanos) {
         Outbox<RaftMessages.Message, RaftMessages.Frame> to = outbox;
         if (to == null) {
             throw new IllegalStateException("not open");
         }
         long id = lastId.incrementAndGet();
-        pending.put(id, waiting);
+        pending.put(id, new Pending(waiting, deadlineNanos));
         to.add(RaftMessageCodec.encode(id, false, request));
         String why = over;
         if (why != null) {
-            expire(id, new RemotingException(why));
+            fail(id, new RemotingException(why));
         } else if (to.bytes() > UNSENT_BYTES_MAX) {
-            fail("the other node takes nothing");
+            fail("the other node does not read its data");
         }
-        return id;
     }
 
     /** Gives up on a request, unless it was answered. */
-    void expire(long id, Throwable why) {
+    private void fail(long id, Throwable why) {
         Pending waiting = pending.remove(id);
         if (waiting != null) {
-            waiting.complete(null, why);
+            waiting.answer.complete(null, why);
         }
+    }
+
+    /** Gives up on requests whose time is up. Returns for how many nanoseconds the others still may wait, at least. */
+    long expire(long nowNanos) {
+        long least = Long.MAX_VALUE;
+        for (Map.Entry<Long, Pending> each : pending.entrySet()) {
+            long left = each.getValue().deadlineNanos - nowNanos;
+            if (left <= 0) {
+                fail(each.getKey(), new InvokeTimeoutException("the node did not answer in time"));
+            } else {
+                least = Math.min(least, left);
+            }
+        }
+        return least;
     }
 
     void fail(String why) {
@@ -130,9 +130,9 @@ final class RaftStream implements FrameListener<RaftMessages.Frame> {
                 continue;
             }
             try {
-                waiting.complete(RaftMessageCodec.decode(message), null);
+                waiting.answer.complete(RaftMessageCodec.decode(message), null);
             } catch (InvalidProtocolBufferException e) {
-                waiting.complete(null, new RemotingException(e));
+                waiting.answer.complete(null, new RemotingException(e));
             }
         }
     }
@@ -150,7 +150,7 @@ final class RaftStream implements FrameListener<RaftMessages.Frame> {
         broken |= why.kind() == StreamFailure.Kind.PROTOCOL;
         over = why.message();
         for (Long id : new ArrayList<>(pending.keySet())) {
-            expire(id, new RemotingException(why.message()));
+            fail(id, new RemotingException(why.message()));
         }
     }
 }

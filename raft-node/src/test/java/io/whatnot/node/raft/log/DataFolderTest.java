@@ -1,4 +1,4 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +9,9 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.time.SystemScheduler;
+import io.whatnot.node.net.NodeTransport;
+import io.whatnot.node.raft.RaftLogOptions;
+import io.whatnot.node.raft.RaftMember;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -76,7 +79,9 @@ final class DataFolderTest {
                         FeatureLevel.NEWEST,
                         fresh,
                         false,
-                        0),
+                        0,
+                        null,
+                        NodeTransport.PLAIN_TEXT),
                 fatal::add);
         open = opened;
         return opened;
@@ -241,8 +246,8 @@ final class DataFolderTest {
 
         assertRefused(
                 false,
-                "the data folder " + folder + " keeps its log on disk, and raft.log is memory",
-                "Set raft.log to rocksdb; or, if this node is to forget, remove " + log);
+                "the data folder " + folder + " has a log on disk, but raft.log is memory",
+                "Set raft.log to rocksdb. To change to memory, remove " + log);
 
         LogFolder.deleteAll(log);
         assertThat(start(false).hadMemory()).isFalse();
@@ -258,9 +263,9 @@ final class DataFolderTest {
         copy(log, "n2/raft-log");
 
         assertThatThrownBy(() -> start("n2", true, false))
-                .hasMessageContaining("the log in " + folder.resolve("raft-log") + " is of another node")
-                .hasMessageContaining("of node n1 of cluster shop with the number ")
-                .hasMessageContaining("Put this node's own log there. ");
+                .hasMessageContaining("the log in " + folder.resolve("raft-log")
+                        + " belongs to node n1 of cluster shop with the number ")
+                .hasMessageContaining("Restore this node's own log. ");
     }
 
     @Test
@@ -269,8 +274,8 @@ final class DataFolderTest {
         Files.delete(folder.resolve("raft-metadata"));
 
         assertRefused(
-                true, "but the raft-metadata beside it is gone", "Put it back; or take the node out of the cluster");
-        assertRefused(false, "but the raft-metadata beside it is gone");
+                true, "but the file raft-metadata is missing", "Restore the file; or remove the node from the cluster");
+        assertRefused(false, "but the file raft-metadata is missing");
     }
 
     @Test
@@ -284,7 +289,7 @@ final class DataFolderTest {
         assertRefused(
                 true,
                 "is an old copy",
-                "it says that this node has started 1 times, but its log was last opened at the 2th");
+                "it says that this node has started 1 times, but its log was last opened at start number 2");
     }
 
     @Test
@@ -297,7 +302,7 @@ final class DataFolderTest {
         stop();
         Files.write(folder.resolve("raft-metadata"), old);
 
-        assertRefused(true, "is an old copy", "it knows of no term after 5, but its log has an entry of term 9");
+        assertRefused(true, "is an old copy", "it has only terms up to 5, but its log has an entry of term 9");
     }
 
     @Test
@@ -311,7 +316,9 @@ final class DataFolderTest {
         Files.move(old, log);
 
         assertRefused(
-                true, "the log in " + log + " is an old copy", "Put the latest back. If it can't be mended, remove ");
+                true,
+                "the log in " + log + " is an old copy",
+                "Restore the latest log. If you can't repair it, remove ");
     }
 
     @Test
@@ -337,7 +344,7 @@ final class DataFolderTest {
         assertRefused(true, owner + " is damaged: its checksum is wrong or missing", "remove " + log);
 
         Files.delete(owner);
-        assertRefused(true, log + " is damaged: it has no file owner", "remove " + log);
+        assertRefused(true, log + " is damaged: the file owner, ", "remove " + log);
     }
 
     @Test
@@ -345,7 +352,7 @@ final class DataFolderTest {
         makeVoter();
         LogFolder.deleteAll(log.resolve("entries"));
 
-        assertRefused(true, "the log in " + log.resolve("entries") + " is gone, or part of it", "remove " + log);
+        assertRefused(true, "the log in " + log.resolve("entries") + " is missing or incomplete", "remove " + log);
     }
 
     @Test
@@ -358,7 +365,7 @@ final class DataFolderTest {
 
         assertRefused(
                 true,
-                "the log in " + log.resolve("entries") + " can't be used: RocksDB can't open it",
+                "the log in " + log.resolve("entries") + " can't be opened: RocksDB can't open it",
                 "Does another process use it?",
                 "remove " + log);
     }
@@ -369,6 +376,6 @@ final class DataFolderTest {
         Files.createDirectory(folder.resolve("raft-metadata.new")); // nobody writes there, not even the superuser
 
         assertRefused(true, "the Raft metadata can't be written to " + folder, "Make it writable, or free disk space");
-        assertRefused(false, "keeps its log on disk");
+        assertRefused(false, "has a log on disk");
     }
 }

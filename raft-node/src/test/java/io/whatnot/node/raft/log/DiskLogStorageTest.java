@@ -1,4 +1,4 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -172,7 +172,7 @@ final class DiskLogStorageTest {
         append(reopen(), 1, 1);
 
         assertThatThrownBy(() -> DiskLogStorage.open("test", folder, voters -> true, fatal::add))
-                .hasMessage("RocksDB can't open it, for the reason that it has just given");
+                .hasMessage("RocksDB can't open it; the log line before has the reason");
     }
 
     private Path writeAheadLog() throws IOException {

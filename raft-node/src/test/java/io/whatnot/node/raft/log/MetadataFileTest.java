@@ -1,10 +1,11 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.whatnot.node.raft.RaftMetadata.Membership;
-import io.whatnot.node.raft.RaftMetadata.Voters;
+import io.whatnot.node.raft.RaftMember;
+import io.whatnot.node.raft.log.RaftMetadata.Membership;
+import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -137,7 +138,7 @@ final class MetadataFileTest {
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith(file.path() + " is damaged: ")
                 .hasMessageEndingWith(
-                        "Take it out of the cluster, remove its data folder, and add it again under a new" + " name");
+                        "Remove it from the cluster, delete its data folder, and add it again under a new" + " name");
     }
 
     @Test
@@ -153,7 +154,7 @@ final class MetadataFileTest {
 
         writeWithChecksum(lines.replace("term=42", "term=many"));
         assertThatThrownBy(() -> file.read())
-                .hasMessageContaining("a number in it is none")
+                .hasMessageContaining("a number in it is invalid")
                 .hasMessageContaining("many");
 
         writeWithChecksum(lines.replace("voter=true", "voter=perhaps"));

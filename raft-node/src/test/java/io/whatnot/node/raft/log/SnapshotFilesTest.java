@@ -1,4 +1,4 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -90,7 +90,7 @@ final class SnapshotFilesTest {
         for (List<String> names : List.of(List.of("position"), List.of("image", "positiom"), List.<String>of())) {
             assertThatThrownBy(() -> read(META, names))
                     .isInstanceOf(IOException.class)
-                    .hasMessageStartingWith("its files are said to be ");
+                    .hasMessageStartingWith("it has the files ");
         }
     }
 

@@ -1,9 +1,7 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.alipay.sofa.jraft.Closure;
-import com.alipay.sofa.jraft.Status;
 import io.whatnot.core.engine.ReplicatedLog.MemberChange;
 import io.whatnot.core.engine.ReplicatedLog.MemberOutcome;
 import io.whatnot.core.engine.VirtualScheduler;
@@ -29,7 +27,6 @@ final class AutopilotTest {
     private long entriesASecond;
     private long learnerIsBehind;
     private boolean learnerForgot;
-    private boolean leads = true;
     private boolean deadAnswers;
 
     @Test
@@ -78,12 +75,12 @@ final class AutopilotTest {
 
     @Test
     void aNodeThatDoesNotLeadReplacesNobodyAndCountsAnewWhenItLeads() {
-        leads = false;
+        consensus.leads = false;
         begin();
         scheduler.pass(10 * DEAD_MILLIS);
         assertThat(changes).isEmpty();
 
-        leads = true;
+        consensus.leads = true;
         scheduler.pass(DEAD_MILLIS - 500);
         assertThat(changes).isEmpty();
         scheduler.pass(2_500);
@@ -129,60 +126,6 @@ final class AutopilotTest {
         }
     };
 
-    private final MembershipChanges.Consensus consensus = new MembershipChanges.Consensus() {
-        @Override
-        public boolean leads() {
-            return leads;
-        }
-
-        @Override
-        public List<String> voters() {
-            return List.of(SELF, DEAD, "n3:1");
-        }
-
-        @Override
-        public List<String> learners() {
-            return List.of(LEARNER);
-        }
-
-        @Override
-        public String leader() {
-            return SELF;
-        }
-
-        @Override
-        public long appliedIndex() {
-            return applied();
-        }
-
-        @Override
-        public long longestTtlMillis() {
-            return 0;
-        }
-
-        @Override
-        public void addLearner(String raft, Closure done) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void removeLearner(String raft, Closure done) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void addVoter(String raft, Closure done) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void removeVoter(String raft, Closure done) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Status transfer(String raft) {
-            throw new UnsupportedOperationException();
-        }
-    };
+    private final FakeConsensus consensus =
+            new FakeConsensus(this::applied, List.of(SELF, DEAD, "n3:1"), List.of(LEARNER));
 }

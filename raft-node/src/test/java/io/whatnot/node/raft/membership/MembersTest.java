@@ -1,13 +1,24 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.alipay.sofa.jraft.Closure;
+import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
+import io.whatnot.core.engine.ReplicatedLog.MemberChange;
 import io.whatnot.core.time.SystemScheduler;
-import io.whatnot.node.raft.RaftMetadata.Voters;
+import io.whatnot.node.raft.RaftMember;
+import io.whatnot.node.raft.log.MetadataFile;
+import io.whatnot.node.raft.log.MetadataStorage;
+import io.whatnot.node.raft.log.RaftMetadata;
+import io.whatnot.node.raft.log.RaftMetadata.Voters;
+import io.whatnot.node.raft.transport.PeerIds;
+import io.whatnot.node.raft.transport.RaftNodeOptions;
+import io.whatnot.node.raft.transport.RaftRpcClient;
+import io.whatnot.node.raft.transport.RaftRpcServer;
 import io.whatnot.node.raft.v1.RaftMessages.WhoRequest;
 import io.whatnot.node.raft.v1.RaftMessages.WhoResponse;
 import java.io.IOException;
@@ -17,6 +28,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,7 +73,7 @@ final class MembersTest {
                 "c",
                 new InetSocketAddress(
                         InetAddress.getLoopbackAddress(),
-                        RaftLog.peer(endpoint).getEndpoint().getPort()),
+                        PeerIds.of(endpoint).getEndpoint().getPort()),
                 Runnable::run);
         peer.registerProcessor(new RpcProcessor<WhoRequest>() {
             @Override
@@ -75,7 +87,7 @@ final class MembersTest {
             }
         });
         peer.listen();
-        client.configure(new RaftNodeOptions("c", "n1", null));
+        client.configure(new RaftNodeOptions("c", "n1", null, false));
         members = new Members(SELF, List.of(SELF, OTHER), metadata, client, scheduler, fatal::add, new Members.Here() {
             @Override
             public boolean leads() {
@@ -88,7 +100,7 @@ final class MembersTest {
             }
 
             @Override
-            public boolean isAmnesiac() {
+            public boolean hasLostState() {
                 return false;
             }
 
@@ -124,6 +136,27 @@ final class MembersTest {
     }
 
     @Test
+    void aChangeIsDoneWhenTheLeaderKnowsItThoughTheOthersKnewItBefore() throws Exception {
+        answer = who("n3").setJoined(true).build();
+        FakeConsensus consensus = new FakeConsensus(() -> 0, List.of(SELF.raft(), OTHER.raft()), List.of()) {
+            @Override
+            public void addLearner(String raft, Closure done) {
+                done.run(Status.OK()); // by the votes of the others; this leader's disk is slow
+                scheduler.schedule(200, () -> learners.add(raft));
+            }
+        };
+        MembershipChanges changes = new MembershipChanges(SELF.raft(), members, consensus);
+        CompletableFuture<List<String>> known = new CompletableFuture<>();
+
+        changes.change(
+                new MemberChange(MemberChange.Action.ADD_LEARNER, endpoint, ""),
+                outcome -> known.complete(consensus.learners()));
+
+        assertThat(known).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(List.of(endpoint));
+        changes.close();
+    }
+
+    @Test
     void whoTheSettingsDoNotNameIsAskedRememberedAndToldToClients() throws IOException {
         answer = who("n3").build();
 
@@ -149,12 +182,12 @@ final class MembersTest {
 
     @Test
     void whoSaysWhatCannotBeIsNotBelieved() {
-        notBelieved(who("n3").setRaft("127.0.0.1:5").build(), "says that others reach it at \"127.0.0.1:5\"");
-        notBelieved(who("n2").build(), "the member at 127.0.0.1:4 is n2");
-        notBelieved(who("n1").build(), "the member at 127.0.0.1:2 is n1");
-        notBelieved(who("n3").setClient("127.0.0.1:3").build(), "no two may have the same name or endpoint");
-        notBelieved(who("n3").setClient("nowhere").build(), "which are no name and no endpoint");
-        notBelieved(who("n 3").build(), "which are no name and no endpoint");
+        notBelieved(who("n3").setRaft("127.0.0.1:5").build(), "says that its endpoint for nodes is \"127.0.0.1:5\"");
+        notBelieved(who("n2").build(), "the member at 127.0.0.1:4 has the name n2");
+        notBelieved(who("n1").build(), "the member at 127.0.0.1:2 has the name n1");
+        notBelieved(who("n3").setClient("127.0.0.1:3").build(), "all members need different names and endpoints");
+        notBelieved(who("n3").setClient("nowhere").build(), "which are not valid");
+        notBelieved(who("n 3").build(), "which are not valid");
     }
 
     @Test

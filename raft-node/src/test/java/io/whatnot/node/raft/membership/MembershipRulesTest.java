@@ -1,8 +1,8 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whatnot.node.raft.MembershipRules.Voter;
+import io.whatnot.node.raft.membership.MembershipRules.Voter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +31,7 @@ final class MembershipRulesTest {
     @Test
     void nobodyComesWhileAVoterIsWithoutItsMemoryOrDoesNotAnswer() {
         assertThat(MembershipRules.addition(List.of(well("n1"), amnesiac("n2"), well("n3"))))
-                .startsWith("n2 has lost its memory");
+                .startsWith("n2 has lost its data");
         assertThat(MembershipRules.addition(List.of(well("n1"), well("n2"), silent("n3"))))
                 .startsWith("n3 does not answer");
     }
@@ -49,7 +49,7 @@ final class MembershipRulesTest {
         assertThat(MembershipRules.removal(List.of(well("n1"), well("n2"), silent("n3")), "raft of n2"))
                 .startsWith("n3 does not answer");
         assertThat(MembershipRules.removal(List.of(well("n1"), well("n2"), amnesiac("n3")), "raft of n2"))
-                .startsWith("n3 has lost its memory");
+                .startsWith("n3 has lost its data");
     }
 
     @Test
@@ -63,14 +63,14 @@ final class MembershipRulesTest {
     void aDeadOneDoesNotGoWhileOneThatAnswersIsWithoutMemory() {
         assertThat(MembershipRules.removal(
                         List.of(well("n1"), well("n2"), well("n3"), amnesiac("n4"), silent("n5")), "raft of n5"))
-                .startsWith("n4 has lost its memory");
+                .startsWith("n4 has lost its data");
     }
 
     @Test
     void neverWouldThoseThatRemainBeWithoutAQuorum() {
         assertThat(MembershipRules.removal(
                         List.of(well("n1"), well("n2"), silent("n3"), silent("n4"), silent("n5")), "raft of n3"))
-                .startsWith("of the 4 voters that would remain 2 answer, which is no majority")
+                .startsWith("only 2 of the 4 remaining voters answer, which is not a majority")
                 .contains("[n4, n5]");
     }
 }

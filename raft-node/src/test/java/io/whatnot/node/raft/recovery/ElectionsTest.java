@@ -1,4 +1,4 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,7 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import io.whatnot.core.time.SystemScheduler;
-import io.whatnot.node.raft.RaftMetadata.Voters;
+import io.whatnot.node.raft.log.LostState;
+import io.whatnot.node.raft.log.MetadataFile;
+import io.whatnot.node.raft.log.MetadataStorage;
+import io.whatnot.node.raft.log.RaftMetadata;
+import io.whatnot.node.raft.log.RaftMetadata.Voters;
+import io.whatnot.node.raft.transport.RaftStream;
 import io.whatnot.node.raft.v1.RaftMessages.VoteTerms;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,8 +57,8 @@ final class ElectionsTest {
     }
 
     private Elections candidate(boolean amnesiac) {
-        Amnesia amnesia = new Amnesia(metadata.metadata(), 1, !amnesiac, scheduler, 0);
-        return new Elections(A, metadata, amnesia);
+        LostState lostState = new LostState(metadata.metadata(), 1, !amnesiac, scheduler, 0);
+        return new Elections(A, metadata, lostState);
     }
 
     private static RequestVoteResponse vote(long term, boolean granted) {
@@ -66,15 +71,15 @@ final class ElectionsTest {
     /** A vote as a voter with that disk would grant it. */
     private RequestVoteResponse granted(long term, boolean conditional, RaftMetadata disk) {
         MetadataStorage theirs = new MetadataStorage(new MetadataFile(folder), disk, fatal::add);
-        Amnesia amnesia = new Amnesia(disk, 1, !conditional, scheduler, 0);
-        return new Elections("other", theirs, amnesia).grant(vote(term, true), conditional);
+        LostState lostState = new LostState(disk, 1, !conditional, scheduler, 0);
+        return new Elections("other", theirs, lostState).grant(vote(term, true), conditional);
     }
 
     private RequestVoteResponse granted(long term, boolean conditional) {
         return granted(term, conditional, metadata.metadata());
     }
 
-    private RaftStream.Answer ask(Elections candidate, String voter, long term) throws RemotingException {
+    private RaftStream.ResponseHandler ask(Elections candidate, String voter, long term) throws RemotingException {
         return candidate.standing(
                 voter,
                 term,
@@ -87,7 +92,7 @@ final class ElectionsTest {
     @Test
     void aVoteWithoutConditionIsShownAtOnce() throws Exception {
         Elections candidate = candidate(false);
-        RaftStream.Answer b = ask(candidate, B, 5);
+        RaftStream.ResponseHandler b = ask(candidate, B, 5);
         ask(candidate, C, 5);
 
         b.complete(granted(5, false), null);
@@ -100,8 +105,8 @@ final class ElectionsTest {
     @Test
     void aConditionalVoteIsShownOnlyWhenAllHaveGrantedTheirs() throws Exception {
         Elections candidate = candidate(false);
-        RaftStream.Answer b = ask(candidate, B, 5);
-        RaftStream.Answer c = ask(candidate, C, 5);
+        RaftStream.ResponseHandler b = ask(candidate, B, 5);
+        RaftStream.ResponseHandler c = ask(candidate, C, 5);
 
         b.complete(granted(5, true), null);
         assertThat(told).isEmpty();
@@ -116,8 +121,8 @@ final class ElectionsTest {
     @Test
     void aQuorumOfThoseWhoRememberNeedsNobodyElse() throws Exception {
         Elections candidate = candidate(false);
-        RaftStream.Answer b = ask(candidate, B, 5);
-        RaftStream.Answer c = ask(candidate, C, 5);
+        RaftStream.ResponseHandler b = ask(candidate, B, 5);
+        RaftStream.ResponseHandler c = ask(candidate, C, 5);
 
         c.complete(granted(5, true), null);
         b.complete(granted(5, false), null);
@@ -129,8 +134,8 @@ final class ElectionsTest {
     @Test
     void aCandidateWithoutMemoryIsShownNothingBeforeAllHaveGranted() throws Exception {
         Elections candidate = candidate(true);
-        RaftStream.Answer b = ask(candidate, B, 5);
-        RaftStream.Answer c = ask(candidate, C, 5);
+        RaftStream.ResponseHandler b = ask(candidate, B, 5);
+        RaftStream.ResponseHandler c = ask(candidate, C, 5);
 
         b.complete(granted(5, false), null);
         assertThat(told).isEmpty();
@@ -143,8 +148,8 @@ final class ElectionsTest {
     @Test
     void oneRefusalKeepsConditionalVotesFromCountingForGood() throws Exception {
         Elections candidate = candidate(false);
-        RaftStream.Answer b = ask(candidate, B, 5);
-        RaftStream.Answer c = ask(candidate, C, 5);
+        RaftStream.ResponseHandler b = ask(candidate, B, 5);
+        RaftStream.ResponseHandler c = ask(candidate, C, 5);
 
         b.complete(granted(5, true), null);
         c.complete(vote(5, false), null);
@@ -159,10 +164,10 @@ final class ElectionsTest {
     @Test
     void votesOfAnEarlierTermCountNothingInALater() throws Exception {
         Elections candidate = candidate(false);
-        RaftStream.Answer b5 = ask(candidate, B, 5);
+        RaftStream.ResponseHandler b5 = ask(candidate, B, 5);
         ask(candidate, C, 5);
         ask(candidate, B, 6);
-        RaftStream.Answer c6 = ask(candidate, C, 6);
+        RaftStream.ResponseHandler c6 = ask(candidate, C, 6);
 
         b5.complete(granted(5, true), null);
         c6.complete(granted(6, true), null);
@@ -174,8 +179,8 @@ final class ElectionsTest {
     @Test
     void aVoterThatKnowsOfOthersWhoWereNotAskedVoidsTheVotesOfAll() throws Exception {
         Elections candidate = candidate(false);
-        RaftStream.Answer b = ask(candidate, B, 5);
-        RaftStream.Answer c = ask(candidate, C, 5);
+        RaftStream.ResponseHandler b = ask(candidate, B, 5);
+        RaftStream.ResponseHandler c = ask(candidate, C, 5);
         RaftMetadata knowsMore =
                 metadata.metadata().withConfiguration(new Voters(4, 10, List.of(A, B, C, D), List.of(A, B, C)));
 
@@ -189,8 +194,8 @@ final class ElectionsTest {
     @Test
     void aNewerConfigurationOfTheSameVotersVoidsNothing() throws Exception {
         Elections candidate = candidate(false);
-        RaftStream.Answer b = ask(candidate, B, 5);
-        RaftStream.Answer c = ask(candidate, C, 5);
+        RaftStream.ResponseHandler b = ask(candidate, B, 5);
+        RaftStream.ResponseHandler c = ask(candidate, C, 5);
         RaftMetadata later = metadata.metadata().withConfiguration(new Voters(4, 10, List.of(A, B, C), List.of()));
 
         b.complete(granted(5, true, later), null);
@@ -203,9 +208,9 @@ final class ElectionsTest {
     void whileTwoConfigurationsHaveASayAllOfBothHaveToGrant() throws Exception {
         metadata.noteConfiguration(new Voters(4, 10, List.of(A, B, D), List.of(A, B, C)));
         Elections candidate = candidate(false);
-        RaftStream.Answer b = ask(candidate, B, 5);
-        RaftStream.Answer c = ask(candidate, C, 5);
-        RaftStream.Answer d = ask(candidate, D, 5);
+        RaftStream.ResponseHandler b = ask(candidate, B, 5);
+        RaftStream.ResponseHandler c = ask(candidate, C, 5);
+        RaftStream.ResponseHandler d = ask(candidate, D, 5);
 
         b.complete(granted(5, true), null);
         c.complete(granted(5, true), null);
@@ -219,8 +224,8 @@ final class ElectionsTest {
     void theLongestTtlIsThatOfAnyDisk() throws Exception {
         metadata.change(old -> old.withAtLeast(0, 16_384));
         Elections candidate = candidate(true);
-        RaftStream.Answer b = ask(candidate, B, 5);
-        RaftStream.Answer c = ask(candidate, C, 5);
+        RaftStream.ResponseHandler b = ask(candidate, B, 5);
+        RaftStream.ResponseHandler c = ask(candidate, C, 5);
 
         b.complete(granted(5, true, metadata.metadata().withAtLeast(0, 65_536)), null);
         c.complete(granted(5, true), null);
@@ -230,7 +235,7 @@ final class ElectionsTest {
 
     @Test
     void aVoteWithoutTermsDoesNotCount() throws Exception {
-        RaftStream.Answer b = ask(candidate(false), B, 5);
+        RaftStream.ResponseHandler b = ask(candidate(false), B, 5);
 
         b.complete(vote(5, true), null);
 
@@ -273,8 +278,8 @@ final class ElectionsTest {
     @Test
     void theLossEndsWithTheEpochAndNotWithTheElection() throws Exception {
         Elections candidate = candidate(true);
-        RaftStream.Answer b = ask(candidate, B, 5);
-        RaftStream.Answer c = ask(candidate, C, 5);
+        RaftStream.ResponseHandler b = ask(candidate, B, 5);
+        RaftStream.ResponseHandler c = ask(candidate, C, 5);
         b.complete(granted(5, true), null);
         c.complete(granted(5, true), null);
 

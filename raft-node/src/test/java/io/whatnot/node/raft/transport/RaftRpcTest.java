@@ -1,4 +1,4 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -29,6 +29,7 @@ import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.whatnot.node.net.PeerChannels;
+import io.whatnot.node.raft.Threads;
 import io.whatnot.node.raft.v1.RaftGrpc;
 import io.whatnot.node.raft.v1.RaftMessages;
 import java.io.IOException;
@@ -93,7 +94,7 @@ final class RaftRpcTest {
 
     private RaftRpcClient client(String cluster) {
         RaftRpcClient made = new RaftRpcClient();
-        made.configure(new RaftNodeOptions(cluster, "n1", null));
+        made.configure(new RaftNodeOptions(cluster, "n1", null, false));
         open.add(made::shutdown);
         return made;
     }
@@ -395,7 +396,7 @@ final class RaftRpcTest {
         }
 
         assertFails(answers.get(0), RemotingException.class);
-        assertThatThrownBy(() -> answers.get(0).get()).hasMessageContaining("the other node takes nothing");
+        assertThatThrownBy(() -> answers.get(0).get()).hasMessageContaining("the other node does not read its data");
     }
 
     // ---- this end stops, or may not ask

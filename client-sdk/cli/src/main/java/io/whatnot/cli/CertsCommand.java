@@ -1,0 +1,73 @@
+package io.whatnot.cli;
+
+import io.whatnot.core.wire.TrialAuthority;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Makes certificates for a trial. */
+@Command(
+        name = "certs",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Creates certificates for tests of TLS: a private authority (ca.pem), a certificate for"
+                    + " all nodes (node.pem, node.key), and one for each client (NAME.pem, NAME.key). Needs a"
+                    + " JDK, but no cluster.",
+            "Run it again to add clients. Keep the folder secret: everybody who has it can create"
+                    + " certificates that the cluster accepts."
+        })
+final class CertsCommand implements Callable<Integer> {
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    @Option(names = "--folder", paramLabel = "FOLDER", description = "The folder for the files; default: certs.")
+    private Path folder = Path.of("certs");
+
+    @Option(
+            names = "--cluster",
+            paramLabel = "NAME",
+            description = "The cluster's name, as in the configuration of its nodes; default: whatnot.")
+    private String cluster = "whatnot";
+
+    @Option(
+            names = "--host",
+            paramLabel = "HOST",
+            description = "A host name or address of a node, as clients use it. You can repeat this option."
+                    + " Default: localhost, 127.0.0.1 and ::1.")
+    private List<String> hosts = List.of("localhost", "127.0.0.1", "0:0:0:0:0:0:0:1");
+
+    @Option(
+            names = "--days",
+            paramLabel = "DAYS",
+            description = "The number of days for which the certificates are valid; default: 365.")
+    private int days = 365;
+
+    @Parameters(paramLabel = "CLIENT", description = "The names of clients.", arity = "0..*")
+    private List<String> clients = List.of();
+
+    @Override
+    public Integer call() throws IOException {
+        if (days < 1) {
+            throw new IllegalArgumentException("--days is " + days + ", but must be at least 1");
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        TrialAuthority authority = TrialAuthority.in(folder);
+        authority.issueForNodes("node", cluster, hosts, Duration.ofDays(days));
+        out.println("Nodes:   " + folder.resolve("node.pem") + ", " + folder.resolve("node.key"));
+        for (String client : clients) {
+            authority.issueForClient(client, Duration.ofDays(days));
+            out.println("Client:  " + folder.resolve(client + ".pem") + ", " + folder.resolve(client + ".key"));
+        }
+        out.println("Trusted: " + authority.certificate());
+        return 0;
+    }
+}

@@ -1,0 +1,99 @@
+package io.whatnot.cli;
+
+import io.whatnot.client.Namespace;
+import io.whatnot.client.NamespaceManager;
+import io.whatnot.core.model.Blocker;
+import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Scope;
+import java.io.PrintWriter;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The locks that most requests wait for, as they are each second. */
+@Command(
+        name = "top",
+        mixinStandardHelpOptions = true,
+        description =
+                "Shows the locks with the longest queues of a namespace, and updates them each second, until interrupted.")
+final class TopCommand extends ConnectedCommand {
+    private static final int LINES = 20;
+    private static final long PAUSE_MILLIS = 1_000;
+    /** Goes to the upper left corner, and clears what is there. */
+    private static final String CLEAR = "\u001b[H\u001b[J";
+
+    @Option(names = "--once", description = "Print the list once, as plain text.")
+    private boolean once;
+
+    @Mixin
+    private ReadOptions reading = new ReadOptions();
+
+    /**
+     * A lock, and how many requests it is in the way of.
+     *
+     * @param lock the lock
+     * @param waiting how many
+     */
+    record Contended(Blocker lock, long waiting) {}
+
+    @Override
+    public Integer call() throws InterruptedException {
+        try (NamespaceManager manager = connection().open()) {
+            Namespace namespace = connection().namespace(manager);
+            while (true) {
+                Result.Locks locks = namespace.locks("/", Scope.PREFIX, reading.consistency);
+                List<Contended> most = most(locks);
+                if (!isShownAsJson(most)) {
+                    show(namespace.name(), locks, most, out());
+                }
+                if (once || out().checkError()) {
+                    return 0;
+                }
+                Thread.sleep(PAUSE_MILLIS);
+            }
+        }
+    }
+
+    private static List<Contended> most(Result.Locks locks) {
+        Map<LeaseId, Long> waiting = new HashMap<>();
+        locks.waiting()
+                .forEach(request -> request.blockers().stream()
+                        .map(Blocker::id)
+                        .distinct()
+                        .forEach(id -> waiting.merge(id, 1L, Long::sum)));
+        return locks.held().stream()
+                .map(lock -> new Contended(lock, waiting.getOrDefault(lock.id(), 0L)))
+                .sorted(Comparator.comparingLong(Contended::waiting).reversed())
+                .limit(LINES)
+                .toList();
+    }
+
+    private void show(String namespace, Result.Locks locks, List<Contended> most, PrintWriter out) {
+        if (!once) {
+            control(CLEAR);
+        }
+        out.printf(
+                "%s  namespace %s: %d%s held, %d waiting%n%n%-8s %-40s %-24s %s%n",
+                LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS),
+                namespace,
+                locks.held().size(),
+                locks.more() ? " or more" : "",
+                locks.waiting().size(),
+                "waiting",
+                "lock",
+                "holder",
+                "label");
+        for (Contended each : most) {
+            out.printf(
+                    "%-8d %-40s %-24s %s%n", each.waiting, each.lock.target(), each.lock.holder(), each.lock.label());
+        }
+    }
+}

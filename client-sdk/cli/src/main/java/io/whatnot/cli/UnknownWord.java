@@ -1,0 +1,70 @@
+package io.whatnot.cli;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** A word that a command does not know, and what was probably meant. */
+final class UnknownWord {
+    private UnknownWord() {}
+
+    /**
+     * Explains it in a sentence or two.
+     *
+     * @param command the command that was given the words
+     * @param words the first that it has no use for, and those after it; at least one
+     */
+    static String explain(CommandSpec command, List<String> words) {
+        boolean isTop = command.parent() == null;
+        Optional<String> option =
+                words.stream().filter(word -> word.matches("--?[^-].*")).findFirst();
+        boolean isOption = option.isPresent()
+                && (command.subcommands().isEmpty() || words.get(0).startsWith("-"));
+        if (isOption) {
+            String name = option.get().split("=", 2)[0];
+            return "\"" + name + "\" is not an option of " + command.qualifiedName()
+                    + suggestion(name, command.optionsMap().keySet());
+        }
+        String word = words.get(0);
+        if (command.subcommands().isEmpty()) {
+            return "\"" + word + "\" is one argument too many for " + command.qualifiedName();
+        }
+        CommandSpec complete = isTop ? Whatnot.withAllCommands().getCommandSpec() : command;
+        List<String> commands = complete.subcommands().values().stream()
+                .map(CommandLine::getCommandSpec)
+                .filter(each -> !each.usageMessage().hidden())
+                .map(CommandSpec::name)
+                .toList();
+        return "\"" + word + "\" is not a command" + (isTop ? "" : " of " + command.qualifiedName())
+                + suggestion(word, commands);
+    }
+
+    private static String suggestion(String word, Collection<String> known) {
+        int most = Math.max(1, word.length() / 3); // more is another word, not a mistyped one
+        return known.stream()
+                .filter(name -> name.length() > 2 || !name.startsWith("-")) // options of a letter resemble each other
+                .filter(name -> typos(word, name) <= most)
+                .min(Comparator.comparingInt(name -> typos(word, name)))
+                .map(name -> ". Did you mean " + name + "?")
+                .orElse("");
+    }
+
+    /** How many characters have to be added, left out or replaced to make one word the other (Levenshtein distance). */
+    private static int typos(String from, String to) {
+        int[] before = IntStream.rangeClosed(0, to.length()).toArray();
+        for (int i = 1; i <= from.length(); i++) {
+            int[] now = new int[to.length() + 1];
+            now[0] = i;
+            for (int j = 1; j <= to.length(); j++) {
+                int replaced = before[j - 1] + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
+                now[j] = Math.min(replaced, 1 + Math.min(before[j], now[j - 1]));
+            }
+            before = now;
+        }
+        return before[to.length()];
+    }
+}

@@ -1,0 +1,154 @@
+package io.whatnot.cli.bench;
+
+import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.NodeStatus;
+import io.whatnot.core.time.ProcessUsage;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.Histogram;
+
+/**
+ * What was measured of a workload with one number of workers.
+ *
+ * @param workload its name
+ * @param workers that took part
+ * @param warmUp the time before
+ * @param seconds how long it was measured
+ * @param latency of the operations that succeeded, in nanoseconds
+ * @param failures how many operations failed, those during the warm-up too
+ * @param firstFailure what the first of them was told
+ * @param operationsMin of the worker that did the fewest operations
+ * @param operationsMax of the worker that did the most
+ * @param clientCpuMicros processor time of this process
+ * @param clientContextSwitches how often a thread of this process waited
+ * @param nodes what each node used, the leader first
+ */
+public record Measurement(
+        String workload,
+        int workers,
+        WarmUp warmUp,
+        double seconds,
+        Histogram latency,
+        long failures,
+        Optional<String> firstFailure,
+        long operationsMin,
+        long operationsMax,
+        OptionalLong clientCpuMicros,
+        OptionalLong clientContextSwitches,
+        List<NodeCost> nodes) {
+
+    /**
+     * Has that many workers do the workload until the rate is steady, and then measures.
+     *
+     * @param observer asks the nodes what they have used
+     * @param warmUpSecondsMax the limit of the warm-up
+     * @param seconds how long to measure
+     */
+    public static Measurement of(
+            Workload workload, int workers, NamespaceManager observer, double warmUpSecondsMax, double seconds)
+            throws InterruptedException {
+        workload.prepare(workers);
+        ClosedLoop loop = new ClosedLoop(workload, workers);
+        try {
+            WarmUp warmUp = WarmUp.await(loop, warmUpSecondsMax);
+            List<NodeStatus> nodesBefore = observer.nodes();
+            ProcessUsage before = ProcessUsage.now();
+            long[] doneBefore = loop.done();
+            loop.takeLatency();
+            long begin = System.nanoTime();
+
+            TimeUnit.NANOSECONDS.sleep((long) (seconds * 1e9));
+
+            Histogram latency = loop.takeLatency();
+            double measured = (System.nanoTime() - begin) / 1e9;
+            long[] done = loop.done();
+            Arrays.setAll(done, worker -> done[worker] - doneBefore[worker]);
+            ProcessUsage after = ProcessUsage.now();
+            List<NodeStatus> nodesAfter = observer.nodes();
+            loop.stop();
+            return new Measurement(
+                    workload.name(),
+                    workers,
+                    warmUp,
+                    measured,
+                    latency,
+                    loop.failures(),
+                    Optional.ofNullable(loop.firstFailure()),
+                    Arrays.stream(done).min().orElse(0),
+                    Arrays.stream(done).max().orElse(0),
+                    difference(before.cpuNanos(), after.cpuNanos(), 1000),
+                    difference(before.contextSwitches(), after.contextSwitches(), 1),
+                    costs(nodesBefore, nodesAfter));
+        } finally {
+            loop.stop();
+        }
+    }
+
+    /** The switches of threads that ended meanwhile are missing at the end; then there is no difference. */
+    private static OptionalLong difference(OptionalLong before, OptionalLong after, long unit) {
+        return before.isPresent() && after.isPresent() && before.getAsLong() <= after.getAsLong()
+                ? OptionalLong.of((after.getAsLong() - before.getAsLong()) / unit)
+                : OptionalLong.empty();
+    }
+
+    private static List<NodeCost> costs(List<NodeStatus> before, List<NodeStatus> after) {
+        List<NodeCost> costs = new ArrayList<>();
+        for (NodeStatus last : after) {
+            before.stream()
+                    .filter(first -> first.problem().isEmpty() && last.problem().isEmpty())
+                    .filter(first -> first.node().equals(last.node()))
+                    .forEach(first -> costs.add(NodeCost.between(first, last)));
+        }
+        costs.sort(Comparator.comparing(NodeCost::isLeader).reversed().thenComparing(NodeCost::node));
+        return List.copyOf(costs);
+    }
+
+    /** How many operations succeeded. */
+    public long operations() {
+        return latency.getTotalCount();
+    }
+
+    /** Operations a second. */
+    public double rate() {
+        return operations() / seconds;
+    }
+
+    /** The latency that this percentage of the operations did not exceed, in milliseconds. */
+    public double latencyMillis(double percentile) {
+        return latency.getValueAtPercentile(percentile) / 1e6;
+    }
+
+    /** Such an amount for each operation. */
+    public OptionalDouble perOperation(OptionalLong amount) {
+        return amount.isPresent() && operations() > 0
+                ? OptionalDouble.of((double) amount.getAsLong() / operations())
+                : OptionalDouble.empty();
+    }
+
+    /** How often a thread waited, in this process and all nodes together. */
+    public OptionalLong contextSwitches() {
+        long sum = clientContextSwitches.orElse(0);
+        for (NodeCost node : nodes) {
+            if (node.contextSwitches().isEmpty()) {
+                return OptionalLong.empty();
+            }
+            sum += node.contextSwitches().getAsLong();
+        }
+        return clientContextSwitches.isEmpty() ? OptionalLong.empty() : OptionalLong.of(sum);
+    }
+
+    /** How many requests shared an entry of the log, on average. */
+    public OptionalDouble requestsPerEntry() {
+        return nodes.stream()
+                .map(NodeCost::requestsPerEntry)
+                .filter(OptionalDouble::isPresent)
+                .findFirst()
+                .orElse(OptionalDouble.empty());
+    }
+}

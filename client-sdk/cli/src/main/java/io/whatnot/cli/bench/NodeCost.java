@@ -1,0 +1,46 @@
+package io.whatnot.cli.bench;
+
+import io.whatnot.client.NodeStatus;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+
+/**
+ * What a node has used during a measurement. What it does not report, as an older version, is empty.
+ *
+ * @param node its name
+ * @param isLeader whether it led at the end
+ * @param cpuMicros processor time
+ * @param contextSwitches how often one of its threads waited
+ * @param entries applied entries of the log
+ * @param requests applied requests in these entries
+ */
+record NodeCost(
+        String node,
+        boolean isLeader,
+        OptionalLong cpuMicros,
+        OptionalLong contextSwitches,
+        OptionalLong entries,
+        OptionalLong requests) {
+    static NodeCost between(NodeStatus before, NodeStatus after) {
+        return new NodeCost(
+                after.node(),
+                after.role().equals("leader"),
+                difference(before, after, "process_cpu_micros"),
+                difference(before, after, "process_context_switches"),
+                difference(before, after, "entries_applied"),
+                difference(before, after, "requests_applied"));
+    }
+
+    /** Counters begin anew when a node restarts; then there is no difference. */
+    private static OptionalLong difference(NodeStatus before, NodeStatus after, String counter) {
+        Long first = before.counts().get(counter);
+        Long last = after.counts().get(counter);
+        return first == null || last == null || last < first ? OptionalLong.empty() : OptionalLong.of(last - first);
+    }
+
+    OptionalDouble requestsPerEntry() {
+        return requests.isPresent() && entries.orElse(0) > 0
+                ? OptionalDouble.of((double) requests.getAsLong() / entries.getAsLong())
+                : OptionalDouble.empty();
+    }
+}

@@ -1,0 +1,110 @@
+package io.whatnot.cli.bench;
+
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.StringJoiner;
+
+/** Measurements as comma-separated values: a line for each process that took part, the client first. */
+public final class ResultFile implements AutoCloseable {
+    private static final List<String> COLUMNS = List.of(
+            "benchmark",
+            "workers",
+            "warm_up_seconds",
+            "steady",
+            "seconds",
+            "operations",
+            "errors",
+            "operations_per_second",
+            "p50_us",
+            "p99_us",
+            "p999_us",
+            "max_us",
+            "worker_operations_min",
+            "worker_operations_max",
+            "process",
+            "role",
+            "cpu_us_per_operation",
+            "context_switches_per_operation",
+            "commands_per_entry");
+
+    private final BufferedWriter out;
+
+    /** Creates the file, or empties it, and writes the header. */
+    public ResultFile(Path file) throws IOException {
+        out = Files.newBufferedWriter(file);
+        out.write(String.join(",", COLUMNS));
+        out.newLine();
+    }
+
+    /** Writes the lines of a measurement. */
+    public void add(Measurement measured) throws IOException {
+        process(
+                measured,
+                "client",
+                "client",
+                measured.clientCpuMicros(),
+                measured.clientContextSwitches(),
+                OptionalDouble.empty());
+        for (NodeCost node : measured.nodes()) {
+            process(
+                    measured,
+                    node.node(),
+                    node.isLeader() ? "leader" : "follower",
+                    node.cpuMicros(),
+                    node.contextSwitches(),
+                    node.requestsPerEntry());
+        }
+        out.flush();
+    }
+
+    private void process(
+            Measurement measured,
+            String process,
+            String role,
+            OptionalLong cpuMicros,
+            OptionalLong contextSwitches,
+            OptionalDouble requestsPerEntry)
+            throws IOException {
+        StringJoiner line = new StringJoiner(",")
+                .add(measured.workload())
+                .add(Integer.toString(measured.workers()))
+                .add(decimal(measured.warmUp().seconds()))
+                .add(Boolean.toString(measured.warmUp().steady()))
+                .add(decimal(measured.seconds()))
+                .add(Long.toString(measured.operations()))
+                .add(Long.toString(measured.failures()))
+                .add(decimal(measured.rate()))
+                .add(decimal(measured.latencyMillis(50) * 1000))
+                .add(decimal(measured.latencyMillis(99) * 1000))
+                .add(decimal(measured.latencyMillis(99.9) * 1000))
+                .add(decimal(measured.latencyMillis(100) * 1000))
+                .add(Long.toString(measured.operationsMin()))
+                .add(Long.toString(measured.operationsMax()))
+                .add(process)
+                .add(role)
+                .add(decimal(measured.perOperation(cpuMicros)))
+                .add(decimal(measured.perOperation(contextSwitches)))
+                .add(decimal(requestsPerEntry));
+        out.write(line.toString());
+        out.newLine();
+    }
+
+    private static String decimal(OptionalDouble value) {
+        return value.isPresent() ? decimal(value.getAsDouble()) : "";
+    }
+
+    private static String decimal(double value) {
+        return String.format(Locale.ROOT, "%.3f", value);
+    }
+
+    @Override
+    public void close() throws IOException {
+        out.close();
+    }
+}

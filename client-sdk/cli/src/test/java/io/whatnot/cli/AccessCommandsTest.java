@@ -1,0 +1,119 @@
+package io.whatnot.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whatnot.node.config.NodeConfig;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands about users and roles, against a node with access control. */
+@Tag("cluster")
+@Timeout(60)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class AccessCommandsTest {
+    @SuppressWarnings("NullAway.Init")
+    private Path folder;
+
+    @SuppressWarnings("NullAway.Init")
+    private SmallCluster cluster;
+
+    @BeforeAll
+    void start(@TempDir Path data) throws Exception {
+        folder = data.resolve("certificates");
+        StringWriter out = new StringWriter();
+        List<String> certs = List.of("certs", "--folder", folder.toString(), "--cluster", "test", "admin");
+        assertThat(Whatnot.run(new PrintWriter(out, true), new PrintWriter(out, true), certs))
+                .as(out.toString())
+                .isZero();
+        assertThat(out.toString()).contains("Nodes: ", "Client: ", "Trusted: ");
+        cluster = new SmallCluster(
+                data,
+                1,
+                new NodeConfig.Tls(
+                        folder.resolve("node.pem"), folder.resolve("node.key"), folder.resolve("ca.pem"), false),
+                new NodeConfig.Access(List.of("admin"), null, null, null));
+    }
+
+    @AfterAll
+    void stop() {
+        cluster.close();
+    }
+
+    private record Ran(int code, String out) {}
+
+    private Ran run(List<String> who, String command) {
+        List<String> arguments =
+                new ArrayList<>(List.of("-c", cluster.endpoints(), "--tls-ca", folder.resolve("ca.pem") + ""));
+        arguments.addAll(who);
+        arguments.addAll(List.of(command.split(" ", -1)));
+        StringWriter out = new StringWriter();
+        int code = Whatnot.run(new PrintWriter(out, true), new PrintWriter(out, true), arguments);
+        return new Ran(code, out.toString());
+    }
+
+    private Ran asAdmin(String command) {
+        return run(
+                List.of(
+                        "--tls-cert",
+                        folder.resolve("admin.pem").toString(),
+                        "--tls-key",
+                        folder.resolve("admin.key").toString()),
+                command);
+    }
+
+    @Test
+    void aUserIsMadeGivenRightsAndLosesThemAgain() throws Exception {
+        Path password = Files.writeString(folder.resolve("password"), "a long password\n");
+        List<String> ben = List.of("--user", "ben", "--password-file", password.toString());
+
+        assertThat(asAdmin("whoami").out).isEqualTo("admin, with role administrator; is an administrator\n");
+        assertThat(asAdmin("role allow writer read,write /work").out)
+                .isEqualTo("role writer: allow read,write at /work in default\n");
+        assertThat(asAdmin("grant ben writer").out).isEqualTo("user ben has role writer\n");
+        assertThat(asAdmin("user password ben --from " + password).code).isZero();
+        assertThat(asAdmin("user list").out).contains("ben  roles writer, has a password\n");
+        assertThat(asAdmin("role list").out).contains("writer\n  allow read,write at /work in default\n");
+
+        assertThat(run(ben, "whoami").out).isEqualTo("ben, with role writer\n");
+        assertThat(run(ben, "put /work/1 x").code).isZero();
+        assertThat(run(ben, "put /other x").out).startsWith("PERMISSION_DENIED: user ben may not WRITE at /other");
+        assertThat(run(ben, "can-i write /work/1"))
+                .isEqualTo(new Ran(0, "yes: role writer has \"allow read,write at /work in default\"\n"));
+        assertThat(asAdmin("can-i delete /work/1 --for ben")).isEqualTo(new Ran(1, "no: no permission allows it\n"));
+        assertThat(run(ben, "user list").out).startsWith("PERMISSION_DENIED: only an administrator may see that");
+
+        Ran part = asAdmin("role allow --undo writer write /work");
+        assertThat(part.out).contains("role writer does not have the permission", "use --undo with one of these");
+        assertThat(part.code).isNotZero();
+        assertThat(asAdmin("grant --undo ben reader").out)
+                .contains("user ben does not exist or does not have role reader");
+        assertThat(asAdmin("grant --undo ben writer").out).isEqualTo("user ben no longer has role writer\n");
+        assertThat(run(ben, "put /work/1 y").code).isEqualTo(1);
+        assertThat(asAdmin("user remove ben").code).isZero();
+        assertThat(run(ben, "whoami").out).startsWith("UNAUTHENTICATED");
+    }
+
+    @Test
+    void wrongInputIsToldWithWhatMayBeWritten() {
+        assertThat(asAdmin("role allow writer fly /work"))
+                .isEqualTo(new Ran(
+                        2,
+                        "\"fly\" is not a right; the rights are [read, write, delete, lock, claim, watch, admin]\n"));
+        assertThat(asAdmin("user remove admin").out).contains("nobody who may administer the cluster");
+        assertThat(run(List.of("--user", "ben"), "whoami").out).contains("needs a password");
+        assertThat(run(List.of(), "whoami").out)
+                .startsWith("UNAUTHENTICATED")
+                .contains("this cluster needs credentials");
+    }
+}

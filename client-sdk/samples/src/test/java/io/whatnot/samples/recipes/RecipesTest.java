@@ -1,0 +1,215 @@
+package io.whatnot.samples.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whatnot.client.KeptElement;
+import io.whatnot.client.Leadership.Candidacy;
+import io.whatnot.client.Namespace;
+import io.whatnot.client.NamespaceManager;
+import io.whatnot.core.model.Value;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The recipes of docs/java.md do what the page says. Threads stand for processes: each is an owner of its own. */
+@Timeout(60)
+final class RecipesTest {
+    private final NamespaceManager whatnot = NamespaceManager.local();
+    private final Namespace shop = whatnot.namespace("shop");
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    @AfterEach
+    void close() {
+        threads.shutdownNow();
+        whatnot.close();
+    }
+
+    @Test
+    void theFirstStepsPrintWhatTheyPut() throws Exception {
+        PrintStream before = System.out;
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
+        try {
+            FirstSteps.main(new String[0]);
+        } finally {
+            System.setOut(before);
+        }
+        assertThat(printed.toString(StandardCharsets.UTF_8)).contains("hello");
+    }
+
+    @Test
+    void whenTheLeaderStopsAnotherLeads() throws Exception {
+        Candidacy a = Leader.start(shop, "a");
+        awaitAtWork("a");
+        try (Candidacy b = Leader.start(shop, "b")) {
+            assertThat(b.isLeading()).isFalse();
+            a.close();
+            awaitAtWork("b");
+        }
+    }
+
+    private void awaitAtWork(String name) throws InterruptedException {
+        while (!shop.get("/jobs/billing").map(e -> e.value().text()).equals(Optional.of(name + " is at work"))) {
+            Thread.sleep(10);
+        }
+    }
+
+    @Test
+    void aReportThatAllTimersSendIsSentOnceAnHour() throws Exception {
+        AtomicInteger sent = new AtomicInteger();
+        HourlyReport report = new HourlyReport(shop, sent::incrementAndGet);
+        Instant noon = Instant.parse("2026-12-18T12:00:00Z");
+        List<Future<Boolean>> timers = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            Instant now = noon.plusMillis(i);
+            timers.add(threads.submit(() -> report.send(now)));
+        }
+        for (Future<Boolean> timer : timers) {
+            timer.get();
+        }
+        assertThat(sent).hasValue(1);
+        assertThat(report.send(noon.plusSeconds(3_600))).isTrue();
+    }
+
+    @Test
+    void workersDoEachJobOfTheQueueOnce() throws Exception {
+        WorkQueue queue = new WorkQueue(shop);
+        for (int i = 0; i < 20; i++) {
+            queue.add("job " + i);
+        }
+        BlockingQueue<String> worked = new LinkedBlockingQueue<>();
+        List<Future<Boolean>> workers = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            workers.add(threads.submit(() -> {
+                while (!shop.children("/queue").isEmpty()) {
+                    queue.doNext(job -> {
+                        worked.add(job);
+                        return job + " is done";
+                    });
+                }
+                return true;
+            }));
+        }
+        for (Future<Boolean> worker : workers) {
+            assertThat(worker.get()).isTrue();
+        }
+        String[] jobs = IntStream.range(0, 20).mapToObj(i -> "job " + i).toArray(String[]::new);
+        assertThat(worked).containsExactlyInAnyOrder(jobs);
+        assertThat(shop.children("/done"))
+                .extracting(e -> e.value().text().replace(" is done", ""))
+                .containsExactly(jobs);
+    }
+
+    @Test
+    void theConfigurationFollowsEachChange() throws Exception {
+        Configuration configuration = Configuration.load(shop);
+        assertThat(configuration.currency()).isEqualTo("EUR");
+        shop.put("/config/currency", Value.of("CHF"));
+        while (!configuration.currency().equals("CHF")) {
+            Thread.sleep(10);
+        }
+    }
+
+    @Test
+    void theInstancesOfAServiceAreThoseThatRun() throws Exception {
+        KeptElement one = Service.register(shop, "billing", "10.0.0.1:80");
+        Service.register(shop, "billing", "10.0.0.2:80");
+        Service billing = Service.find(shop, "billing");
+        assertThat(billing.addresses()).containsExactly("10.0.0.1:80", "10.0.0.2:80");
+        one.close();
+        while (billing.addresses().size() > 1) {
+            Thread.sleep(10);
+        }
+        assertThat(billing.addresses()).containsExactly("10.0.0.2:80");
+    }
+
+    @Test
+    void processesStartTogether() throws Exception {
+        Future<Boolean> one = threads.submit(() -> StartTogether.ready(shop, "1.4", 2));
+        assertThat(StartTogether.ready(shop, "1.4", 2)).isTrue();
+        assertThat(one.get()).isTrue();
+    }
+
+    @Test
+    void threeCallsPassTheGateAtATime() throws Exception {
+        PaymentGate gate = new PaymentGate(shop);
+        Semaphore called = new Semaphore(0);
+        Semaphore mayEnd = new Semaphore(0);
+        List<Future<String>> calls = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            calls.add(threads.submit(() -> gate.pass(() -> {
+                called.release();
+                mayEnd.acquire();
+                return "paid";
+            })));
+        }
+        called.acquire(3);
+        assertThat(called.tryAcquire(200, TimeUnit.MILLISECONDS)).isFalse();
+        mayEnd.release(1);
+        called.acquire(1);
+        mayEnd.release(4);
+        for (Future<String> call : calls) {
+            assertThat(call.get()).isEqualTo("paid");
+        }
+    }
+
+    @Test
+    void afterAHundredMailsTheNextOneWaits() throws Exception {
+        MailGate gate = new MailGate(shop);
+        AtomicInteger sent = new AtomicInteger();
+        Future<?> mails = threads.submit(() -> {
+            for (int i = 0; i < 101; i++) {
+                gate.send(sent::incrementAndGet);
+            }
+            return null;
+        });
+        while (sent.get() < 100) {
+            Thread.sleep(10);
+        }
+        Thread.sleep(200);
+        assertThat(sent).hasValue(100);
+        mails.cancel(true);
+    }
+
+    @Test
+    void everyBrowserSeesWhereTheVansAreAlthoughOneIsSlow() throws Exception {
+        shop.put("/vans/7", Value.of("Bern"));
+        VanMap map = VanMap.open(shop);
+        Semaphore network = new Semaphore(0);
+        map.show((van, place) -> network.acquireUninterruptibly());
+        BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+        map.show((van, place) -> seen.add(van + " " + place.text())).started().get();
+        shop.put("/vans/7", Value.of("Thun"));
+        assertThat(seen.take()).isEqualTo("vans ");
+        assertThat(seen.take()).isEqualTo("7 Bern");
+        assertThat(seen.take()).isEqualTo("7 Thun");
+        network.release(100);
+    }
+
+    @Test
+    void ofAsynchronousAdditionsNoneIsLost() throws InterruptedException, ExecutionException {
+        Stock stock = new Stock(shop);
+        CompletableFuture<?>[] additions =
+                IntStream.range(0, 20).mapToObj(i -> stock.add("apples", 3)).toArray(CompletableFuture[]::new);
+        CompletableFuture.allOf(additions).get();
+        assertThat(stock.add("apples", 0).get()).isEqualTo(60);
+    }
+}

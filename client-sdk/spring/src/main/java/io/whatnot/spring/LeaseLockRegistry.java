@@ -1,0 +1,30 @@
+package io.whatnot.spring;
+
+import io.whatnot.client.Namespace;
+import java.util.concurrent.locks.Lock;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/**
+ * Locks of the cluster for Spring Integration: fair, re-entrant, of the thread that locks. The lock of a key is at {@code /locks/KEY}, so
+ * {@code whatnot queue} shows who holds it and who waits.
+ */
+@SuppressWarnings("rawtypes") // it has a type parameter from Spring Integration 7 on
+public final class LeaseLockRegistry implements LockRegistry {
+    private final Namespace namespace;
+
+    /** Locks in that namespace. */
+    public LeaseLockRegistry(Namespace namespace) {
+        this.namespace = namespace;
+    }
+
+    /**
+     * The lock of a key. Equal texts are the same lock, on all machines.
+     *
+     * @param key its text has 1 to 255 bytes; characters other than letters and digits count for three or more
+     * @throws io.whatnot.core.model.PathException if the text is empty or too long
+     */
+    @Override
+    public Lock obtain(Object key) {
+        return namespace.lock(KeyPath.below("/locks", key.toString()));
+    }
+}

@@ -1,0 +1,121 @@
+package io.whatnot.spring;
+
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.whatnot.client.Namespace;
+import io.whatnot.client.NamespaceManager;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/** Makes the beans that the application has not made itself. */
+@AutoConfiguration
+@EnableConfigurationProperties(WhatnotProperties.class)
+public class WhatnotAutoConfiguration {
+    /** For Spring. */
+    public WhatnotAutoConfiguration() {}
+
+    @Bean(destroyMethod = "close")
+    @ConditionalOnMissingBean
+    NamespaceManager whatnot(
+            WhatnotProperties properties,
+            Environment environment,
+            ApplicationEventPublisher events,
+            ObjectProvider<WhatnotCustomizer> customizers) {
+        NamespaceManager.Builder builder = NamespaceManager.builder()
+                .onSessionLost(reason -> events.publishEvent(new SessionLost(reason)))
+                .onRecovered(events::publishEvent);
+        String application = environment.getProperty("spring.application.name", "");
+        if (!application.isEmpty()) {
+            builder.name(application);
+        }
+        properties.applyTo(builder);
+        customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
+        return properties.connect(builder);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    @ConditionalOnProperty("whatnot.namespace")
+    Namespace whatnotNamespace(NamespaceManager whatnot, WhatnotProperties properties) {
+        return properties.namespaceOf(whatnot);
+    }
+
+    /** Locks for Spring Integration. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(LockRegistry.class)
+    @ConditionalOnProperty("whatnot.namespace")
+    static class ForSpringIntegration {
+        @Bean
+        @ConditionalOnMissingBean(LockRegistry.class)
+        LeaseLockRegistry whatnotLockRegistry(Namespace namespace) {
+            return new LeaseLockRegistry(namespace);
+        }
+    }
+
+    /** Locks for ShedLock. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(LockProvider.class)
+    @ConditionalOnProperty("whatnot.namespace")
+    static class ForShedLock {
+        @Bean
+        @ConditionalOnMissingBean(LockProvider.class)
+        LeaseLockProvider whatnotLockProvider(Namespace namespace) {
+            return new LeaseLockProvider(namespace);
+        }
+    }
+
+    /** Metrics. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterBinder.class)
+    static class ForMicrometer {
+        @Bean
+        WhatnotMetrics whatnotMetrics() {
+            return new WhatnotMetrics();
+        }
+    }
+
+    /** Health for the actuator of Spring Boot 3. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(org.springframework.boot.actuate.health.HealthIndicator.class)
+    @ConditionalOnProperty(name = "management.health.whatnot.enabled", matchIfMissing = true)
+    static class ForActuator3 {
+        @Bean
+        org.springframework.boot.actuate.health.HealthIndicator whatnotHealthIndicator(NamespaceManager whatnot) {
+            whatnot.health(); // opens the session that the first check asks for
+            return () -> whatnot.health()
+                    .problem()
+                    .map(problem -> org.springframework.boot.actuate.health.Health.down()
+                            .withDetail("problem", problem)
+                            .build())
+                    .orElseGet(() ->
+                            org.springframework.boot.actuate.health.Health.up().build());
+        }
+    }
+
+    /** Health for the actuator of Spring Boot 4, which has the same classes elsewhere. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(org.springframework.boot.health.contributor.HealthIndicator.class)
+    @ConditionalOnProperty(name = "management.health.whatnot.enabled", matchIfMissing = true)
+    static class ForActuator4 {
+        @Bean
+        org.springframework.boot.health.contributor.HealthIndicator whatnotHealthIndicator(NamespaceManager whatnot) {
+            whatnot.health(); // opens the session that the first check asks for
+            return () -> whatnot.health()
+                    .problem()
+                    .map(problem -> org.springframework.boot.health.contributor.Health.down()
+                            .withDetail("problem", problem)
+                            .build())
+                    .orElseGet(() -> org.springframework.boot.health.contributor.Health.up()
+                            .build());
+        }
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * Whatnot for Spring Boot. Set {@code whatnot.endpoints}, and the application has a {@link io.whatnot.client.NamespaceManager} and its health
+ * and metrics. Set {@code whatnot.namespace} too, and it has a {@link io.whatnot.client.Namespace}, and locks for Spring Integration and
+ * ShedLock if these are on the class path. {@link io.whatnot.spring.WhatnotProperties} lists all properties.
+ */
+@NullMarked
+package io.whatnot.spring;
+
+import org.jspecify.annotations.NullMarked;

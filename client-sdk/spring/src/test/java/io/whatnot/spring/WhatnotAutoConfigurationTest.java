@@ -1,0 +1,236 @@
+package io.whatnot.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.whatnot.client.LossReason;
+import io.whatnot.client.Namespace;
+import io.whatnot.client.NamespaceManager;
+import io.whatnot.core.model.Value;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.EventListener;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.util.ReflectionUtils;
+
+/** What an application gets for its properties. Runs under several versions of Spring Boot: see client-sdk/samples/check. */
+@Timeout(60)
+final class WhatnotAutoConfigurationTest {
+    private final ApplicationContextRunner application = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(WhatnotAutoConfiguration.class))
+            .withPropertyValues("whatnot.endpoints=local");
+
+    @Test
+    void endpointsAreEnoughForAClient() {
+        application.run(context -> {
+            Namespace shop = context.getBean(NamespaceManager.class).namespace("shop");
+            shop.put("/x", Value.of("1"));
+            assertThat(shop.exists("/x")).isTrue();
+            assertThat(context).doesNotHaveBean(Namespace.class);
+            assertThat(context).doesNotHaveBean(LockRegistry.class);
+            assertThat(context).doesNotHaveBean(LockProvider.class);
+        });
+    }
+
+    @Test
+    void aNamespaceBringsItsLocks() {
+        application.withPropertyValues("whatnot.namespace=shop").run(context -> {
+            assertThat(context.getBean(Namespace.class).name()).isEqualTo("shop");
+            assertThat(context).hasSingleBean(LeaseLockRegistry.class);
+            assertThat(context).hasSingleBean(LeaseLockProvider.class);
+        });
+    }
+
+    @Test
+    void whatIsNotOnTheClassPathIsNotNeeded() {
+        application
+                .withPropertyValues("whatnot.namespace=shop")
+                .withClassLoader(new FilteredClassLoader(
+                        "org.springframework.integration",
+                        "net.javacrumbs",
+                        "io.micrometer.core",
+                        "org.springframework.boot.actuate",
+                        "org.springframework.boot.health"))
+                .run(context -> {
+                    assertThat(context).hasNotFailed().hasSingleBean(Namespace.class);
+                    assertThat(context).doesNotHaveBean("whatnotHealthIndicator");
+                    assertThat(context).doesNotHaveBean("whatnotMetrics");
+                });
+    }
+
+    @Test
+    void theApplicationsOwnBeansComeFirst() {
+        application
+                .withUserConfiguration(OwnBeans.class)
+                .withPropertyValues("whatnot.namespace=shop")
+                .run(context -> assertThat(context).getBean(LockRegistry.class).isSameAs(OwnBeans.LOCKS));
+    }
+
+    /** An application with locks of another kind. */
+    @Configuration(proxyBeanMethods = false)
+    static class OwnBeans {
+        static final LockRegistry LOCKS = key -> {
+            throw new UnsupportedOperationException("nobody locks here");
+        };
+
+        @Bean
+        LockRegistry ownLocks() {
+            return LOCKS;
+        }
+    }
+
+    @Test
+    void theClientHasTheNameOfTheApplicationAndWhatCustomizersSay() {
+        application
+                .withPropertyValues("spring.application.name=billing")
+                .run(context -> assertThat(nameOf(context.getBean(NamespaceManager.class)))
+                        .isEqualTo("billing"));
+        application
+                .withPropertyValues("spring.application.name=billing", "whatnot.name=billing-7")
+                .run(context -> assertThat(nameOf(context.getBean(NamespaceManager.class)))
+                        .isEqualTo("billing-7"));
+        application
+                .withBean(WhatnotCustomizer.class, () -> builder -> builder.name("custom"))
+                .run(context -> assertThat(nameOf(context.getBean(NamespaceManager.class)))
+                        .isEqualTo("custom"));
+    }
+
+    private static String nameOf(NamespaceManager client) throws InterruptedException {
+        Namespace shop = client.namespace("shop");
+        shop.put("/x", Value.of("1"));
+        return shop.get("/x").orElseThrow().actor().name();
+    }
+
+    @Test
+    void editorsKnowThePropertiesAndWhatTheyAreFor() throws IOException {
+        StringBuilder metadata = new StringBuilder();
+        ClassLoader loader = WhatnotProperties.class.getClassLoader();
+        for (URL file : Collections.list(loader.getResources("META-INF/spring-configuration-metadata.json"))) {
+            try (InputStream in = file.openStream()) {
+                metadata.append(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        }
+        assertThat(metadata).contains("\"whatnot.tls.authorities\"", "What the client calls itself");
+    }
+
+    // ---- health, metrics, events
+
+    @Test
+    void healthIsUpWhileTheClientIsServed() {
+        application.run(context -> assertThat(healthOf(context)).startsWith("UP"));
+    }
+
+    @Test
+    void healthIsDownWithTheReasonWhenNoNodeAnswers() {
+        application
+                .withPropertyValues("whatnot.endpoints=127.0.0.1:1")
+                .run(context -> assertThat(healthOf(context)).startsWith("DOWN").contains("there is no session yet"));
+    }
+
+    /** Its class is another in Spring Boot 4. */
+    private static String healthOf(ApplicationContext context) {
+        Object indicator = context.getBean("whatnotHealthIndicator");
+        Method health = Objects.requireNonNull(ReflectionUtils.findMethod(indicator.getClass(), "health"));
+        ReflectionUtils.makeAccessible(health);
+        return String.valueOf(ReflectionUtils.invokeMethod(health, indicator));
+    }
+
+    @Test
+    void healthCanBeSwitchedOff() {
+        application
+                .withPropertyValues("management.health.whatnot.enabled=false")
+                .run(context -> assertThat(context).doesNotHaveBean("whatnotHealthIndicator"));
+    }
+
+    @Test
+    void aLostSessionIsAnEventAndIsCounted() {
+        application.withUserConfiguration(Listener.class).run(context -> {
+            NamespaceManager client = context.getBean(NamespaceManager.class);
+            long session = client.namespace("shop").lease("/x").acquire().id().session();
+            client.admin().endSession(session);
+            CompletableFuture<LossReason> told = context.getBean(Listener.class).told;
+            assertThat(told.get(10, TimeUnit.SECONDS)).isEqualTo(LossReason.REVOKED);
+            SimpleMeterRegistry registry = new SimpleMeterRegistry();
+            context.getBean(MeterBinder.class).bindTo(registry);
+            while (registry.get("whatnot.sessions.lost").functionCounter().count() == 0) {
+                Thread.sleep(10); // the other listener may be the first
+            }
+            assertThat(registry.get("whatnot.recoveries").functionCounter().count())
+                    .isZero();
+        });
+    }
+
+    /** An application that wants to know. */
+    static class Listener {
+        final CompletableFuture<LossReason> told = new CompletableFuture<>();
+
+        @EventListener
+        void lost(SessionLost event) {
+            told.complete(event.reason());
+        }
+    }
+
+    // ---- wrong properties
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            whatnot.endpoints=                | whatnot.endpoints is not set               | whatnot.endpoints=10.0.0.5:7400
+            whatnot.endpoints=http://a:7400   | whatnot.endpoints is "http://a:7400"       | leave out "http://"
+            whatnot.session-ttl=5ms           | whatnot.session-ttl is 5ms, but must be from 1s to 1h | Set whatnot.session-ttl to a time
+            whatnot.request-timeout=0s        | whatnot.request-timeout is 0ms             | or leave it out for the default
+            whatnot.namespace=a/b             | whatnot.namespace is "a/b"                 | Choose another name
+            whatnot.cluster=0123456789012345678901234567890123456789012345678901234567890123 | whatnot.cluster is "0123456789012345678901234567890123456789012345678901234567890123": the name of a cluster has at most 63 | Set whatnot.cluster to the name that the nodes have
+            whatnot.user=ann                  | of whatnot.user and whatnot.password only one is set | Set both
+            whatnot.tls.key=/k.pem            | of whatnot.tls.certificate and whatnot.tls.key only one is set | Name both files
+            whatnot.tls.authorities=/no/such.pem | /no/such.pem                            | Correct the property
+            """)
+    void aWrongPropertyIsNamedWithTheRuleAndTheWayOut(String property, String problem, String action) {
+        ApplicationContextRunner wrong = property.startsWith("whatnot.tls.authorities")
+                ? application.withPropertyValues("whatnot.endpoints=a:7400")
+                : application;
+        wrong.withPropertyValues(property)
+                .run(context -> assertThat(context.getStartupFailure())
+                        .hasStackTraceContaining(WrongPropertyException.class.getName())
+                        .hasStackTraceContaining(problem)
+                        .hasStackTraceContaining(action));
+    }
+
+    @Test
+    void aPasswordNeedsTls() {
+        application
+                .withPropertyValues("whatnot.user=ann", "whatnot.password=secret")
+                .run(context -> assertThat(context.getStartupFailure())
+                        .rootCause()
+                        .hasMessageContaining("passwords are sent by TLS alone")
+                        .hasMessageContaining("whatnot.tls.authorities")
+                        .hasMessageNotContaining("secret"));
+    }
+
+    @Test
+    void springBootTellsWhatIsWrongWithoutAStackTrace() {
+        application.withPropertyValues("whatnot.endpoints=").run(context -> {
+            var analysis = new WrongPropertyAnalyzer().analyze(context.getStartupFailure());
+            assertThat(analysis.getDescription()).isEqualTo("whatnot.endpoints is not set.");
+            assertThat(analysis.getAction()).startsWith("Name nodes of the cluster");
+        });
+    }
+}

@@ -1,0 +1,57 @@
+package io.whatnot.client;
+
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/**
+ * The credentials of a client, for clusters with access control. A client can also use a certificate ({@link Tls#showing}).
+ * Credentials are sent only over TLS.
+ */
+public sealed interface Credentials {
+    /** A name and a password. The client exchanges them for a token, and gets a new token before the old one expires. */
+    static Credentials password(String user, String password) {
+        return new Password(user, password);
+    }
+
+    /**
+     * JSON Web Tokens from an issuer that the nodes accept.
+     *
+     * @param tokens returns a token. The client calls it whenever it connects, on a separate thread, so it may block. A token
+     *     should be valid for at least some minutes. When it expires, the client connects again with the next token, and keeps
+     *     its session
+     */
+    static Credentials token(Supplier<String> tokens) {
+        return new Token(tokens);
+    }
+
+    /**
+     * A name and a password.
+     *
+     * @param user the name
+     * @param password the password
+     */
+    record Password(String user, String password) implements Credentials {
+        public Password {
+            if (user.isEmpty() || password.isEmpty()) {
+                throw new IllegalArgumentException("the user name or the password is empty");
+            }
+        }
+
+        /** Hides the password. */
+        @Override
+        public String toString() {
+            return "password of user " + user;
+        }
+    }
+
+    /**
+     * Tokens.
+     *
+     * @param tokens returns a token
+     */
+    record Token(Supplier<String> tokens) implements Credentials {
+        public Token {
+            Objects.requireNonNull(tokens, "tokens must not be null");
+        }
+    }
+}

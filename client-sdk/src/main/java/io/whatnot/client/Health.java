@@ -1,0 +1,19 @@
+package io.whatnot.client;
+
+import java.util.Optional;
+
+/**
+ * Whether the cluster serves this client. The client knows this without a request, so the check is fast and never blocks. Use
+ * {@code health().isHealthy()} in the health check of your application.
+ *
+ * @param problem the reason why the client is not served; empty if it is
+ */
+public record Health(Optional<String> problem) {
+    /**
+     * Whether a majority of the cluster has confirmed the client's session recently, within two thirds of its ttl. During a
+     * recovery from a loss of memory, the cluster may still refuse locks and changes.
+     */
+    public boolean isHealthy() {
+        return problem.isEmpty();
+    }
+}

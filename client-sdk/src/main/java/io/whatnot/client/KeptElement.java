@@ -1,0 +1,23 @@
+package io.whatnot.client;
+
+import io.whatnot.core.model.Value;
+
+/**
+ * An ephemeral element that exists as long as this client runs. Created by {@link Namespace#keep}.
+ *
+ * <p>The cluster deletes the element when the client closes. If the client crashes, this takes up to the ttl of the session, 10 s
+ * by default. If the element is deleted while the client runs, the client puts it again. This happens after a long network
+ * failure, after a loss of the cluster's memory, or if another client deletes the element or drops its namespace, which this creates
+ * again. So watches may see that the element is deleted and added again.
+ */
+public interface KeptElement extends AutoCloseable {
+    /**
+     * Changes the value. Returns at once. The client writes the new value now, and whenever it puts the element again. If you
+     * change the value several times quickly, the cluster may get only the last value.
+     */
+    void value(Value value);
+
+    /** Deletes the element, unless another client has changed it. Does not wait for the cluster. A second call does nothing. */
+    @Override
+    void close();
+}

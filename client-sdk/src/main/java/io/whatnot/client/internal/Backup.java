@@ -1,0 +1,109 @@
+package io.whatnot.client.internal;
+
+import io.whatnot.client.Namespace;
+import io.whatnot.client.NamespaceManager;
+import io.whatnot.core.model.Permission;
+import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Right;
+import io.whatnot.core.model.Role;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Writes a cluster down, as {@link Restore} reads it: a header, a line for each thing, and their number at the end. */
+final class Backup {
+    /** Of the format. Versions that differ can't read each other's files. */
+    static final int VERSION = 1;
+
+    private final NamespaceManager whatnot;
+    private final Map<String, Long> counts = new LinkedHashMap<>();
+    private final Lines out;
+
+    /** Counts the lines, also those that an export writes. */
+    private static final class Lines extends FilterOutputStream {
+        private long count;
+
+        Lines(OutputStream out) {
+            super(out);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            for (int i = offset; i < offset + length; i++) {
+                count += bytes[i] == '\n' ? 1 : 0;
+            }
+            out.write(bytes, offset, length);
+        }
+    }
+
+    Backup(NamespaceManager whatnot, OutputStream out) {
+        this.whatnot = whatnot;
+        this.out = new Lines(out);
+    }
+
+    /** Returns how much it wrote of each kind. */
+    Map<String, Long> write() throws IOException, InterruptedException {
+        write(BackupLine.of("backup", "whatnot").with("version", VERSION));
+        for (Result.SettingView setting : whatnot.admin().settings()) {
+            write(BackupLine.of("setting", setting.name()).with("value", setting.value()));
+        }
+        if (whatnot.access().whoAmI().accessControl()) {
+            writeAccess();
+        }
+        for (Result.NamespaceView namespace : whatnot.namespaces()) {
+            write(BackupLine.of("namespace", namespace.name()));
+            write(BackupLine.of("deadlockBreak", namespace.deadlockBreak()));
+            write(whatnot.namespace(namespace.name()));
+        }
+        write(BackupLine.of("end", out.count));
+        out.flush();
+        return counts;
+    }
+
+    private void writeAccess() throws IOException, InterruptedException {
+        List<Role> roles = whatnot.access().roles();
+        for (Role role : roles) {
+            for (Permission permission : role.permissions()) {
+                write(BackupLine.of("role", role.name())
+                        .with("allows", permission.allowed())
+                        .with(
+                                "rights",
+                                permission.rights().stream().map(Right::name).collect(Collectors.joining(",")))
+                        .with("namespaces", permission.namespaces())
+                        .with("path", permission.path()));
+            }
+        }
+        for (Result.UserView user : whatnot.access().users()) {
+            write(BackupLine.of("user", user.name()).with("hasPassword", user.hasPassword()));
+            for (Role role : roles) {
+                // One without permissions allows nothing, and can't be made.
+                if (user.roles().contains(role.name()) && !role.permissions().isEmpty()) {
+                    write(BackupLine.of("grant", role.name()).with("user", user.name()));
+                }
+            }
+        }
+    }
+
+    /** Pools and policies come first: they are refused to a user who may not read everything. An export would leave that out. */
+    private void write(Namespace namespace) throws IOException, InterruptedException {
+        for (Result.PoolView pool : namespace.pools()) {
+            write(BackupLine.of("pool", pool.path()).with("size", pool.size()).with("prefix", pool.prefix()));
+        }
+        for (Result.PolicyView policy : namespace.prunePolicies()) {
+            write(BackupLine.of("prune", policy.path())
+                    .with("idleAfter", policy.idleAfterMillis())
+                    .with("retainValues", policy.retainValues()));
+        }
+        BackupLine.count("path", namespace.exportTo(out), counts);
+    }
+
+    private void write(BackupLine line) throws IOException {
+        out.write((line.toJson() + "\n").getBytes(StandardCharsets.UTF_8));
+        BackupLine.count(line.kind(), 1, counts);
+    }
+}

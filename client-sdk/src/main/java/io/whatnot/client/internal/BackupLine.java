@@ -1,0 +1,133 @@
+package io.whatnot.client.internal;
+
+import java.io.StringWriter;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.UnexpectedEndOfInputException;
+import tools.jackson.core.json.JsonFactory;
+
+/** A line of a backup: a JSON object of texts, whole numbers, and true or false. Its first property says what it describes. */
+final class BackupLine {
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
+
+    /** What is counted of lines, by their kind. */
+    private static final Map<String, String> COUNTED = Map.of(
+            "setting", "settings",
+            "role", "permissions",
+            "grant", "roles of users",
+            "namespace", "namespaces",
+            "pool", "pools",
+            "prune", "pruning policies",
+            "path", "elements");
+
+    private final Map<String, Object> properties = new LinkedHashMap<>();
+
+    private BackupLine() {}
+
+    static BackupLine of(String kind, Object value) {
+        return new BackupLine().with(kind, value);
+    }
+
+    BackupLine with(String name, Object value) {
+        properties.put(name, value);
+        return this;
+    }
+
+    String toJson() {
+        StringWriter line = new StringWriter();
+        try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), line)) {
+            json.writeStartObject();
+            properties.forEach((name, value) -> {
+                if (value instanceof Boolean truth) {
+                    json.writeBooleanProperty(name, truth);
+                } else if (value instanceof Number number) {
+                    json.writeNumberProperty(name, number.longValue());
+                } else {
+                    json.writeStringProperty(name, value.toString());
+                }
+            });
+            json.writeEndObject();
+        }
+        return line.toString();
+    }
+
+    /**
+     * The object in a line.
+     *
+     * @throws IllegalArgumentException if there is none
+     */
+    static BackupLine parse(String line) {
+        BackupLine parsed = new BackupLine();
+        try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), line)) {
+            if (json.nextToken() != JsonToken.START_OBJECT) {
+                throw new IllegalArgumentException("a JSON object was expected");
+            }
+            while (json.nextToken() == JsonToken.PROPERTY_NAME) {
+                String name = json.currentName();
+                JsonToken token = json.nextToken();
+                if (token == JsonToken.VALUE_STRING) {
+                    parsed.with(name, json.getString());
+                } else if (token == JsonToken.VALUE_NUMBER_INT) {
+                    parsed.with(name, json.getLongValue());
+                } else if (token == JsonToken.VALUE_TRUE || token == JsonToken.VALUE_FALSE) {
+                    parsed.with(name, token == JsonToken.VALUE_TRUE);
+                } else {
+                    throw new IllegalArgumentException(name + " is neither text nor a whole number nor true or false");
+                }
+            }
+            if (json.nextToken() != null) {
+                throw new IllegalArgumentException("something follows the object");
+            }
+        } catch (UnexpectedEndOfInputException e) {
+            throw new IllegalArgumentException("it is cut off, so the file is not complete", e);
+        } catch (JacksonException e) {
+            throw new IllegalArgumentException("no JSON: " + e.getOriginalMessage(), e);
+        }
+        if (parsed.properties.isEmpty()) {
+            throw new IllegalArgumentException("the object is empty");
+        }
+        return parsed;
+    }
+
+    /** Adds so many lines of a kind to what is told to users. */
+    static void count(String kind, long lines, Map<String, Long> counts) {
+        String what = COUNTED.get(kind);
+        if (what != null) {
+            counts.merge(what, lines, Long::sum);
+        }
+    }
+
+    /** What the line describes. */
+    String kind() {
+        return properties.keySet().iterator().next();
+    }
+
+    String text(String name) {
+        return value(name, String.class, "text");
+    }
+
+    long number(String name) {
+        return value(name, Long.class, "a whole number");
+    }
+
+    boolean truth(String name) {
+        return value(name, Boolean.class, "true or false");
+    }
+
+    private <T> T value(String name, Class<T> type, String inWords) {
+        Object value = properties.get(name);
+        if (!type.isInstance(value)) {
+            throw new IllegalArgumentException(name + (value == null ? " is missing" : " is not " + inWords));
+        }
+        return type.cast(value);
+    }
+}

@@ -1,0 +1,69 @@
+package io.whatnot.client.internal;
+
+import io.whatnot.client.Raft;
+import io.whatnot.client.internal.wire.InProcessWire;
+import io.whatnot.core.embedded.EmbeddedNode;
+import io.whatnot.core.embedded.NodeStarter;
+import io.whatnot.core.model.AuditRecord;
+import io.whatnot.core.wire.Wire;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** The node that a manager has in its own process. If it can't go on, the manager does, with the other nodes. */
+final class OwnNode implements AutoCloseable {
+    private final EmbeddedNode node;
+    private final CompletableFuture<Void> closing = new CompletableFuture<>();
+    private final CompletableFuture<Void> closed;
+
+    /**
+     * Starts it.
+     *
+     * @param audit told who does what; null for nobody
+     * @param background where it is closed if it can't go on, which takes a while
+     * @throws IllegalArgumentException if a setting is wrong
+     * @throws IllegalStateException if there is nothing on the class path that starts nodes
+     * @throws UncheckedIOException if its folder or its addresses can't be used
+     */
+    OwnNode(Logger log, Raft raft, @Nullable Consumer<AuditRecord> audit, Executor background) {
+        NodeStarter starter = ServiceLoader.load(NodeStarter.class)
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(
+                        "withRaft(...) needs the module io.whatnot:whatnot-raft-node, which is not on the class"
+                                + " path: add it as a dependency"));
+        CompletableFuture<Void> failed = new CompletableFuture<>();
+        try {
+            this.node = starter.start(raft.settings(), audit, why -> {
+                log.error("the node in this process has stopped: {}. The client continues with the other nodes", why);
+                failed.complete(null);
+            });
+        } catch (IOException e) {
+            throw new UncheckedIOException("the node can't start: " + e.getMessage(), e);
+        }
+        this.closed = closing.thenRun(node::close);
+        failed.thenRunAsync(this::close, background);
+    }
+
+    /** Where clients reach the nodes of its cluster, itself first. */
+    List<String> endpoints() {
+        return node.endpoints();
+    }
+
+    /** A way to it within this process. */
+    Wire wire() {
+        return new InProcessWire(node.engine());
+    }
+
+    /** Stops it, once; waits until it has stopped. */
+    @Override
+    public void close() {
+        closing.complete(null);
+        closed.join();
+    }
+}

@@ -1,0 +1,411 @@
+package io.whatnot.client.internal.connection;
+
+import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.ClientLock;
+import io.whatnot.client.internal.ClientLock.DeferredActions;
+import io.whatnot.client.internal.ClientOptions;
+import io.whatnot.client.internal.RestartableTimer;
+import io.whatnot.client.internal.connection.PendingCall.Answered;
+import io.whatnot.client.internal.connection.PendingCall.Handler;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.Query;
+import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.model.Revision;
+import io.whatnot.core.protocol.QueryCodec;
+import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.time.Scheduler;
+import io.whatnot.core.wire.Wire;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Chooses the node that calls are sent to, and keeps a connection to it. The client uses one node at a time: the leader, if it is
+ * known and reachable. If the connection breaks, the next node is tried. If the node is silent, a standby connection to another
+ * node is opened, and the client moves only if the first node is still silent by then. The cause may be this
+ * process being slow, and sending every call again would make it slower.
+ */
+final class Connections {
+    /** How long a node may take to answer at all. */
+    private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** How long a connection may be silent while a call is under way. */
+    private static final long SILENT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+    /** How long a node may go on saying that it can't reach the leader before another is tried. */
+    private static final long LEADERLESS_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** After so long without any node the log says so: callers learn of it only when their time is up. */
+    private static final long UNREACHED_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final Logger log;
+    private final RequestSender owner;
+    private final ClientLock lock;
+    private final Wire wire;
+    private final ClusterView view;
+    private final Scheduler scheduler;
+    private final ClientOptions options;
+
+    private @Nullable ControlConnection connection;
+    /** Replacement connection being opened, because it leads to the leader or because the current one is silent. */
+    private @Nullable ControlConnection candidate;
+
+    /** Runs when the leader, which could not be reached, is to be tried again. */
+    private final RestartableTimer nextTryOfLeader;
+
+    private int failures;
+    /** When the first of these failures was. */
+    private long failingSinceNanos;
+    /** Whether the log says already that no node can be reached. */
+    private boolean warned;
+    /** Failed attempts to reach the leader since the last connection to it was open. */
+    private int leaderFailures;
+
+    private long leaderlessSinceNanos;
+    /** The last failure since a node answered; empty if there was none. */
+    private String lastFailure = "";
+    /** Where the client was last, and why it goes elsewhere: for the log. */
+    private @Nullable String lastEndpoint;
+
+    private String reasonToMove = "";
+    private boolean connecting;
+    private boolean askingHowFar;
+    private boolean closed;
+
+    Connections(
+            RequestSender owner,
+            ClientLock lock,
+            Wire wire,
+            ClusterView view,
+            Scheduler scheduler,
+            ClientOptions options) {
+        this.log = options.logger(Connections.class);
+        this.owner = owner;
+        this.lock = lock;
+        this.wire = wire;
+        this.view = view;
+        this.scheduler = scheduler;
+        this.options = options;
+        this.nextTryOfLeader = new RestartableTimer(scheduler, lock, this::goToLeader);
+    }
+
+    /** The connection that calls are sent on, open or not; null if there is none. */
+    @Nullable
+    ControlConnection current() {
+        return connection;
+    }
+
+    // ---- opening connections
+
+    /** A node reports the leader and the members. */
+    void leaderIs(ControlConnection from, V1.Leader leader, DeferredActions deferred) {
+        if (!options.followLeader()) {
+            return;
+        }
+        view.membersAre(leader.getMembersList());
+        view.leaderIs(leader.getEndpoint().isEmpty() ? null : leader.getEndpoint());
+        from.leader = leader.getHere() ? from.endpoint : leader.getEndpoint();
+        if (from != connection) {
+            return;
+        }
+        if (!leader.getEndpoint().isEmpty()) {
+            leaderlessSinceNanos = 0;
+            owner.retryLeaderless();
+        }
+        if (candidate != null && candidate.endpoint.equals(leader.getEndpoint())) {
+            candidate.spare = false;
+        } else if (candidate != null) {
+            dismiss(candidate, deferred);
+            candidate = null;
+        }
+        goToLeader(deferred);
+    }
+
+    /**
+     * Opens a connection to the leader if the connected node reports that another node leads. If the leader could not be reached
+     * lately, this is done later: the node reports it only once, so it must be remembered here.
+     */
+    private void goToLeader(DeferredActions deferred) {
+        nextTryOfLeader.stop();
+        if (closed
+                || connection == null
+                || !connection.open
+                || candidate != null
+                || connection.leader.isEmpty()
+                || connection.leader.equals(connection.endpoint)) {
+            return;
+        }
+        long avoidedNanos = view.avoidedForNanos(connection.leader, scheduler.nanoTime());
+        if (avoidedNanos > 0) {
+            // Twice as long each time: others may reach a leader that this client never will.
+            nextTryOfLeader.start((TimeUnit.NANOSECONDS.toMillis(avoidedNanos) + 1) << Math.min(leaderFailures, 5));
+        } else {
+            reasonToMove = "it is the leader";
+            candidate = connect(connection.leader, deferred);
+        }
+    }
+
+    /** Opens a connection, or a standby connection if the current one is silent. */
+    void want(DeferredActions deferred) {
+        if (connecting || closed) {
+            return;
+        }
+        connecting = true;
+        long millis = failures == 0 ? 0 : Math.min(1_000, 20L << Math.min(failures, 6));
+        if (millis == 0) {
+            deferred.add(() -> lock.run(this::connectNow));
+        } else {
+            deferred.add(() -> scheduler.schedule(millis, () -> lock.run(this::connectNow)));
+        }
+    }
+
+    private void connectNow(DeferredActions deferred) {
+        connecting = false;
+        long now = scheduler.nanoTime();
+        if (closed || candidate != null) {
+            return;
+        }
+        if (connection == null) {
+            connection = connect(view.forCommands(now), deferred);
+        } else if (isSilent(connection, now)) {
+            view.failed(connection.endpoint, now);
+            lastFailure =
+                    connection.endpoint + (connection.open ? " does not answer" : " could not be reached in time");
+            reasonToMove = lastFailure;
+            log.debug("{}; trying another", lastFailure);
+            candidate = connect(view.forCommands(now), deferred);
+            // At one and the same node what is pushed goes to the stream that attached last.
+            candidate.spare = !candidate.endpoint.equals(connection.endpoint);
+        }
+    }
+
+    private ControlConnection connect(String endpoint, DeferredActions deferred) {
+        log.debug("connecting to {}", endpoint);
+        ControlConnection to = new ControlConnection(owner, endpoint, scheduler.nanoTime());
+        List<V1.Call> attachments = owner.attachments(to);
+        V1.Hello hello = V1.Hello.newBuilder()
+                .setClient(options.name())
+                .setCluster(options.cluster())
+                .build();
+        deferred.add(() -> to.start(wire, hello, attachments));
+        owner.sweepLater();
+        return to;
+    }
+
+    /** The first frame has arrived on a connection. */
+    void opened(ControlConnection now, DeferredActions deferred) {
+        now.open = true;
+        failures = 0;
+        if (warned) {
+            log.info("reached {} again", now.endpoint);
+            warned = false;
+        }
+        view.answered(now.endpoint);
+        log.debug("connected to {}", now.endpoint);
+        ControlConnection old = connection;
+        if (now == connection) {
+            arrived(now);
+        }
+        if (now != candidate || old == null) {
+            return;
+        }
+        candidate = null;
+        if (now.spare && !isSilent(old, scheduler.nanoTime())) {
+            view.answered(old.endpoint);
+            dismiss(now, deferred); // it was slow, or we were
+            goToLeader(deferred);
+            return;
+        }
+        if (now.endpoint.equals(old.leader)) {
+            leaderFailures = 0;
+        }
+        connection = now;
+        arrived(now);
+        owner.retryLeaderless();
+        dismiss(old, deferred);
+    }
+
+    private void arrived(ControlConnection now) {
+        if (lastEndpoint != null && !lastEndpoint.equals(now.endpoint)) {
+            log.info("now at {} ({})", now.endpoint, reasonToMove);
+        }
+        lastEndpoint = now.endpoint;
+    }
+
+    // ---- nodes that lag
+
+    /** The leader has got to that revision; is the node at the other end there in a second, too? */
+    void leaderIsAt(Revision revision, DeferredActions deferred) {
+        view.leaderIsAt(revision.value(), scheduler.nanoTime());
+        if (connection != null && !view.isCurrent(connection.revision) && !askingHowFar) {
+            askingHowFar = true;
+            long millis = TimeUnit.NANOSECONDS.toMillis(KnownRevisions.LAG_NANOS_MAX) + 1;
+            deferred.add(() -> scheduler.schedule(millis, () -> lock.run(this::askHowFar)));
+        }
+    }
+
+    /** Any answer tells how far the node is; unless one has come meanwhile, a read that costs little is asked for one. */
+    private void askHowFar(DeferredActions deferred) {
+        askingHowFar = false;
+        if (closed || connection == null || view.isCurrent(connection.revision)) {
+            return;
+        }
+        V1.Read.Builder read = V1.Read.newBuilder().setConsistency(V1.Consistency.CONSISTENCY_NODE);
+        QueryCodec.put(read, new Query.Settings());
+        long deadline = scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(options.requestMillis());
+        owner.submit(new PendingCall(read.build(), deadline, HOW_FAR), deferred);
+    }
+
+    /** What is wanted is in the frame, not in the answer; and a node that gives none is left for being silent. */
+    private static final Handler HOW_FAR = new Handler() {
+        @Override
+        public void answered(Answered answer, DeferredActions deferred) {}
+
+        @Override
+        public void failed(WhatnotException why, DeferredActions deferred) {}
+    };
+
+    /** Goes to another node, if there is one, once that is open. */
+    void leaveIfItLags(ControlConnection from, DeferredActions deferred) {
+        long now = scheduler.nanoTime();
+        if (from != connection || candidate != null || !view.lagsAt(from.endpoint, from.revision, now)) {
+            return;
+        }
+        List<String> others = view.good(now);
+        if (!others.isEmpty()) {
+            reasonToMove = from.endpoint + " is more than a second behind the leader";
+            candidate = connect(others.get(0), deferred);
+        }
+    }
+
+    // ---- leaving connections
+
+    /** Closes a connection; the calls under way on it are sent again on another. */
+    private void dismiss(ControlConnection old, DeferredActions deferred) {
+        old.over = true;
+        deferred.add(() -> old.fail("it is no longer needed"));
+        owner.takeBack(old, deferred);
+    }
+
+    /** A connection has ended, or is given up. */
+    void lose(ControlConnection gone, String why, DeferredActions deferred) {
+        log.debug("lost {}: {}", gone.endpoint, why);
+        lastFailure = gone.endpoint + ": " + why;
+        reasonToMove = lastFailure;
+        view.failed(gone.endpoint, scheduler.nanoTime());
+        dismiss(gone, deferred);
+        if (gone == candidate) {
+            candidate = null;
+            if (isReached()) {
+                leaderFailures++;
+                goToLeader(deferred);
+            } else {
+                countFailure();
+            }
+        } else if (gone == connection) {
+            countFailure();
+            connection = candidate;
+            candidate = null;
+            if (connection == null && !owner.isIdle()) {
+                want(deferred);
+            }
+        }
+    }
+
+    private void countFailure() {
+        long now = scheduler.nanoTime();
+        if (failures++ == 0) {
+            failingSinceNanos = now;
+        } else if (!warned && now - failingSinceNanos > UNREACHED_NANOS) {
+            warned = true;
+            log.warn("no node of the cluster can be reached; the client keeps trying. Last error: {}", lastFailure);
+        }
+    }
+
+    /** There was an answer, so there is a leader. */
+    void answered() {
+        leaderlessSinceNanos = 0;
+        lastFailure = "";
+    }
+
+    /** A node can't do what it was asked for now. One that goes on saying that it can't reach a leader is left for another. */
+    void refused(ControlConnection from, Refused refused, DeferredActions deferred) {
+        lastFailure = refused.message();
+        if (refused.code() != ErrorCode.UNAVAILABLE) {
+            return;
+        }
+        long now = scheduler.nanoTime();
+        if (leaderlessSinceNanos == 0) {
+            leaderlessSinceNanos = now;
+        } else if (now - leaderlessSinceNanos > LEADERLESS_NANOS && from == connection) {
+            leaderlessSinceNanos = 0;
+            lose(from, refused.message(), deferred);
+        }
+    }
+
+    // ---- the clock
+
+    /** Replaces silent connections. Must be called regularly while {@link #isUnderWay}, or while any call is under way. */
+    void look(DeferredActions deferred) {
+        long now = scheduler.nanoTime();
+        ControlConnection slow = candidate;
+        if (slow != null && isSilent(slow, now)) {
+            String silent = "could not be reached in time";
+            deferred.add(() -> slow.fail(silent));
+            lose(slow, silent, deferred);
+        }
+        if (connection != null && candidate == null && isSilent(connection, now)) {
+            want(deferred);
+        }
+    }
+
+    /** Whether a connection is being opened or attached to a session. */
+    boolean isUnderWay() {
+        return candidate != null || (connection != null && (!connection.open || !connection.attaching.isEmpty()));
+    }
+
+    /** Whether a node answers on the current connection. */
+    boolean isReached() {
+        return connection != null && connection.open && !isSilent(connection, scheduler.nanoTime());
+    }
+
+    /** Whether a node answers that does not say that it can't reach a leader. */
+    boolean isServed() {
+        return isReached() && leaderlessSinceNanos == 0;
+    }
+
+    /** What to tell a caller whose call had no answer. */
+    String lastHeard() {
+        String failure = lastFailure.isEmpty() ? "no answer" : lastFailure;
+        return connection == null || (connection.open && !lastFailure.isEmpty())
+                ? failure
+                : failure
+                        + (lastFailure.isEmpty()
+                                ? " from " + connection.endpoint
+                                : "; no answer yet from " + connection.endpoint);
+    }
+
+    private static boolean isSilent(ControlConnection connection, long now) {
+        if (!connection.open) {
+            return now - connection.openedNanos > CONNECT_NANOS;
+        }
+        // Without an answer to that nothing of the session's would ever be sent.
+        if (connection.attaching.values().stream().anyMatch(each -> now - each.sentNanos() > CONNECT_NANOS)) {
+            return true;
+        }
+        return now - connection.heardNanos > SILENT_NANOS
+                && connection.calls.values().stream().anyMatch(call -> now - call.sentNanos > SILENT_NANOS);
+    }
+
+    /** Closes all connections for good. */
+    void close(DeferredActions deferred) {
+        closed = true;
+        nextTryOfLeader.stop();
+        for (ControlConnection each : new ControlConnection[] {candidate, connection}) {
+            if (each != null) {
+                each.over = true;
+                deferred.add(() -> each.fail("the client is closed"));
+            }
+        }
+        connection = null;
+        candidate = null;
+    }
+}

@@ -1,0 +1,83 @@
+package io.whatnot.client.internal.recipe;
+
+import io.whatnot.client.Compare;
+import io.whatnot.client.Namespace;
+import io.whatnot.client.Op;
+import io.whatnot.client.Put;
+import io.whatnot.core.model.ElementView;
+import io.whatnot.core.model.ReadableDuration;
+import io.whatnot.core.model.Value;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The permits that the cluster has granted in the last period. They are counted in children of the element at the path. The cluster deletes each child
+ * one period after it was put, so no clock but the cluster's matters. Every grant also puts the element itself, and only if nobody else has done that since
+ * the children were counted.
+ */
+record GrantedPermits(Namespace namespace, String path, int limit, Duration period) {
+    /** A child takes up to about one of so many parts of the limit, so that there are never many children. */
+    private static final int CHILDREN = 50;
+
+    /**
+     * What was found.
+     *
+     * @param free how many permits may be granted
+     * @param version of the element, 0 if there is none
+     * @param newest the child that was put last
+     */
+    record Count(long free, long version, Optional<ElementView> newest) {}
+
+    Count count() throws InterruptedException {
+        Optional<ElementView> element = namespace.get(path);
+        element.ifPresent(this::check);
+        List<ElementView> children = namespace.children(path);
+        return new Count(
+                limit - children.stream().mapToLong(this::permits).sum(),
+                element.map(ElementView::version).orElse(0L),
+                children.stream().max(Comparator.comparing(ElementView::modRevision)));
+    }
+
+    private void check(ElementView element) {
+        if (!element.value().equals(Value.NONE) && !element.value().text().matches("\\d+ in .*")) {
+            throw isNone(element);
+        }
+    }
+
+    private long permits(ElementView child) {
+        try {
+            return Integer.parseUnsignedInt(child.value().text());
+        } catch (NumberFormatException e) {
+            throw isNone(child);
+        }
+    }
+
+    private IllegalStateException isNone(ElementView element) {
+        return new IllegalStateException(
+                "the path " + path + " can't be used for a rate limiter, because the element at " + element.path()
+                        + " belongs to something else; use another path");
+    }
+
+    /**
+     * Grants permits.
+     *
+     * @param lease names the lease under which they are granted, if there is one
+     * @return false if others were granted some since the count
+     */
+    boolean grant(int permits, Count count, Put lease) throws InterruptedException {
+        Optional<ElementView> open = count.newest.filter(
+                child -> permits(child) < limit / CHILDREN && child.ttlMillis() == period.toMillis());
+        String child = open.map(element -> element.path().toString()).orElse(path + "/" + (count.version + 1));
+        long sum = permits + open.map(this::permits).orElse(0L);
+        return namespace
+                .transact()
+                .when(Compare.version(path, count.version))
+                .then(
+                        Op.put(path, Value.of(limit + " in " + ReadableDuration.of(period)), lease),
+                        Op.put(child, Value.of(Long.toString(sum)), lease.ttl(period)))
+                .commit()
+                .succeeded();
+    }
+}

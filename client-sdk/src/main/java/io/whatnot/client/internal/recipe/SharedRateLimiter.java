@@ -1,0 +1,264 @@
+package io.whatnot.client.internal.recipe;
+
+import io.whatnot.client.LeaseContext;
+import io.whatnot.client.LeaseRequest;
+import io.whatnot.client.Namespace;
+import io.whatnot.client.Put;
+import io.whatnot.client.RateLimiter;
+import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.ClientFuture;
+import io.whatnot.client.internal.Durations;
+import io.whatnot.client.internal.Errors;
+import io.whatnot.client.internal.recipe.GrantedPermits.Count;
+import io.whatnot.client.internal.recipe.PermitQueue.Caller;
+import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.ElementCommand;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.LeaseCommand;
+import io.whatnot.core.model.ReadableDuration;
+import io.whatnot.core.time.Scheduler;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/**
+ * A limiter that serves the callers of its client together: one thread asks the cluster for the permits of all who wait.
+ *
+ * <p>As long as the limit leaves permits and clients don't meet, no lock is needed. Otherwise the client waits for the lease on the path, whose queue is fair, and
+ * keeps it until its first caller has been served. Meanwhile the servers refuse the grants of all others, so they wait for the lease, too.
+ */
+public final class SharedRateLimiter implements RateLimiter {
+    private static final long FOREVER_MILLIS = TimeUnit.DAYS.toMillis(36_500);
+    /** How long a caller who does not want to wait for permits waits for other clients that ask at the same time. */
+    private static final long OTHERS_MILLIS_MAX = 1_000;
+    /** How long others wait for a client that dies when it is its turn. */
+    private static final Duration TURN = Duration.ofSeconds(3);
+
+    private static final long PAUSE_MILLIS_MIN = 10;
+    private static final long PAUSE_MILLIS_MAX = 1_000;
+
+    /** Why permits are not granted now that may be later. */
+    private static final Set<ErrorCode> ANOTHER_TURN = EnumSet.of(
+            ErrorCode.LOCKED,
+            ErrorCode.LOCK_TIMEOUT,
+            ErrorCode.LEASE_LOST,
+            ErrorCode.STALE_TOKEN,
+            ErrorCode.SESSION_EXPIRED);
+
+    private final GrantedPermits permits;
+    private final Scheduler scheduler;
+    private final Executor threads;
+    private final Executor callbacks;
+
+    private final PermitQueue callers = new PermitQueue();
+
+    /**
+     * A limiter at that path.
+     *
+     * @param threads runs each task on a thread of its own
+     * @param callbacks where futures are completed
+     */
+    public SharedRateLimiter(
+            Namespace namespace,
+            AbsolutePath path,
+            int limit,
+            Duration period,
+            Scheduler scheduler,
+            Executor threads,
+            Executor callbacks) {
+        if (path.isRoot()) {
+            throw new IllegalArgumentException(
+                    "a rate limiter can't use the root; choose a path such as /limits/mails");
+        }
+        if (limit < 1) {
+            throw new IllegalArgumentException("the limit is " + limit + " permits, but must be at least 1");
+        }
+        long millis = Durations.millis(Objects.requireNonNull(period, "period must not be null"));
+        if (millis < LeaseCommand.TTL_MILLIS_MIN || millis > ElementCommand.TTL_MILLIS_MAX) {
+            throw new IllegalArgumentException("the period of the limit is " + ReadableDuration.of(period)
+                    + ", but must be from 100 ms to ten years");
+        }
+        this.permits = new GrantedPermits(namespace, path.toString(), limit, Duration.ofMillis(millis));
+        this.scheduler = scheduler;
+        this.threads = threads;
+        this.callbacks = callbacks;
+    }
+
+    // ---- callers
+
+    @Override
+    public void acquire(int count) throws InterruptedException {
+        await(acquireAsync(count));
+    }
+
+    @Override
+    public boolean tryAcquire(int count, Duration atMost) throws InterruptedException {
+        return await(tryAcquireAsync(count, atMost));
+    }
+
+    private static <T> T await(CompletableFuture<T> granted) throws InterruptedException {
+        try {
+            return Errors.await(granted);
+        } catch (InterruptedException e) {
+            granted.cancel(false);
+            throw e;
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> acquireAsync(int count) {
+        return ask(count, FOREVER_MILLIS, granted -> null);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> tryAcquireAsync(int count, Duration atMost) {
+        long waitMillis = Durations.millis(Objects.requireNonNull(atMost, "atMost must not be null"));
+        if (waitMillis < 0 || waitMillis > LeaseCommand.TTL_MILLIS_MAX) {
+            throw new IllegalArgumentException(
+                    "the time to wait is " + ReadableDuration.of(atMost) + ", but must be from 0 to a day");
+        }
+        return ask(count, waitMillis, granted -> granted);
+    }
+
+    private <T> CompletableFuture<T> ask(int count, long waitMillis, Function<Boolean, T> answer) {
+        if (count < 1 || count > permits.limit()) {
+            throw new IllegalArgumentException("permits is " + count + ", but must be from 1 to " + permits.limit()
+                    + ", which is the limit at " + permits.path());
+        }
+        boolean waits = waitMillis > 0;
+        long millis = waits ? waitMillis : OTHERS_MILLIS_MAX;
+        long deadline = scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        Caller caller = new Caller(count, waits, deadline, new CompletableFuture<>());
+        Scheduler.Timer timer = scheduler.schedule(millis, () -> {
+            if (callers.remove(caller)) {
+                caller.granted().complete(false);
+            } else { // the cluster is being asked for its permits at the moment
+                scheduler.schedule(OTHERS_MILLIS_MAX, () -> abandon(caller));
+            }
+        });
+        caller.granted().whenComplete((granted, failure) -> timer.cancel());
+        if (callers.add(caller)) {
+            start();
+        }
+        return ClientFuture.of(caller.granted().thenApply(answer), callbacks, () -> abandon(caller), unused -> {});
+    }
+
+    /** If the cluster is being asked for its permits at the moment, they are used up. */
+    private void abandon(Caller caller) {
+        callers.remove(caller);
+        caller.granted().complete(false);
+    }
+
+    // ---- the thread that serves them
+
+    private void start() {
+        try {
+            threads.execute(this::serveAll);
+        } catch (RuntimeException | Error e) { // for want of a thread, perhaps
+            do {
+                fail(callers.takeAll(), e);
+            } while (callers.isServed());
+        }
+    }
+
+    private void serveAll() {
+        while (callers.isServed()) {
+            try {
+                if (!serve(Put.with())) {
+                    serveInTurn();
+                }
+            } catch (Throwable e) { // whatever it is, callers are told, and later ones are served
+                fail(callers.takeAll(), e);
+            }
+        }
+    }
+
+    /** Waits until it is this client's turn, and then until there are permits for its first caller. */
+    private void serveInTurn() throws InterruptedException {
+        LeaseRequest turn =
+                permits.namespace().lease(permits.path()).prefix().ttl(TURN).label("the next to get permits");
+        try (LeaseContext lease = turn.acquire()) {
+            while (!serve(Put.with().lease(lease)) && !isLostDuringPause(lease)) {
+                if (lease.remaining().compareTo(TURN.dividedBy(2)) < 0) {
+                    lease.renew();
+                }
+            }
+        } catch (WhatnotException e) {
+            if (!ANOTHER_TURN.contains(e.code())) {
+                throw e;
+            }
+        }
+    }
+
+    private boolean isLostDuringPause(LeaseContext lease) throws InterruptedException {
+        long millis = permits.period().toMillis() / 50;
+        try {
+            lease.lost().get(Math.max(PAUSE_MILLIS_MIN, Math.min(PAUSE_MILLIS_MAX, millis)), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("the loss of a lease was not told", e);
+        }
+    }
+
+    /**
+     * Asks the cluster once for the permits of all callers, or of as many as the limit allows.
+     *
+     * @param how names the lease, if it is this client's turn
+     * @return false if the first caller has to go on waiting
+     */
+    private boolean serve(Put how) {
+        List<Caller> asking = callers.takeAll();
+        try {
+            Count count = permits.count();
+            List<Caller> next = PermitQueue.next(asking, count.free());
+            boolean granted = !next.isEmpty() && isGranted(next, count, how);
+            if (granted) {
+                next.forEach(caller -> caller.granted().complete(true));
+                asking.removeIf(new HashSet<>(next)::contains);
+            }
+            return !callers.putBack(asking, next.isEmpty(), scheduler.nanoTime()) || granted;
+        } catch (Throwable e) { // whatever it is, callers are told, and later ones are served
+            fail(asking, e);
+            return true;
+        }
+    }
+
+    /** If not, others were faster, or it is the turn of another client. */
+    private boolean isGranted(List<Caller> next, Count count, Put how) throws InterruptedException {
+        try {
+            return permits.grant(next.stream().mapToInt(Caller::permits).sum(), count, how);
+        } catch (WhatnotException e) {
+            if (!ANOTHER_TURN.contains(e.code())) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /** Each gets an exception with a stack of its own. */
+    private static void fail(List<Caller> callers, Throwable why) {
+        for (Caller caller : callers) {
+            caller.granted()
+                    .completeExceptionally(
+                            why instanceof WhatnotException e
+                                    ? new WhatnotException(e.code(), e.outcome(), e.explanation(), e.detail())
+                                    : why);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "rate limiter at " + permits.path();
+    }
+}

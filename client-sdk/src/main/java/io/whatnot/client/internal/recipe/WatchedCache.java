@@ -1,0 +1,291 @@
+package io.whatnot.client.internal.recipe;
+
+import io.whatnot.client.Namespace;
+import io.whatnot.client.Outcome;
+import io.whatnot.client.SubtreeCache;
+import io.whatnot.client.SubtreeDigest;
+import io.whatnot.client.WatchSubscription;
+import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.ClientFuture;
+import io.whatnot.client.internal.recipe.CacheContents.Cached;
+import io.whatnot.client.internal.watch.ClosableListener;
+import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Change;
+import io.whatnot.core.model.ElementView;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.ReadableDuration;
+import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.Value;
+import io.whatnot.core.model.WatchEvent;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** A cache that one watch keeps up to date. Only calls of the watch change it; readers take what was published last. */
+public final class WatchedCache<V> implements SubtreeCache<V> {
+    private final Logger log;
+    private final AbsolutePath root;
+    private final Parser<V> parser;
+    private final Executor callbacks;
+    private final WatchSubscription subscription;
+    private final List<CacheListener<V>> listeners = new CopyOnWriteArrayList<>();
+
+    private volatile CacheContents<V> contents = CacheContents.empty();
+    private volatile @Nullable WhatnotException ended;
+    private volatile boolean closed;
+
+    /** For threads that wait until something of the above changes. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private final Condition moved = lock.newCondition();
+
+    private WatchedCache(Logger log, Namespace namespace, AbsolutePath root, Parser<V> parser, Executor callbacks) {
+        this.log = log;
+        this.root = root;
+        this.parser = Objects.requireNonNull(parser, "parser must not be null");
+        this.callbacks = callbacks;
+        this.subscription = namespace
+                .watch(root.toString())
+                .recursive()
+                .changes(Change.ADDED, Change.EDITED, Change.DELETED, Change.PRUNED)
+                .initialState()
+                .start(new Follower());
+    }
+
+    /**
+     * Starts a cache, and completes when it has its contents. Completing the future first closes it.
+     *
+     * @param callbacks where listeners are called
+     */
+    public static <V> CompletableFuture<SubtreeCache<V>> start(
+            Logger log, Namespace namespace, AbsolutePath root, Parser<V> parser, Executor callbacks) {
+        WatchedCache<V> cache = new WatchedCache<>(log, namespace, root, parser, callbacks);
+        CompletableFuture<SubtreeCache<V>> loaded = cache.subscription.started().thenApply(at -> cache);
+        loaded.whenComplete((done, failure) -> {
+            if (failure != null) {
+                cache.close();
+            }
+        });
+        return ClientFuture.of(loaded, callbacks, cache::close, unused -> cache.close());
+    }
+
+    // ---- reading
+
+    @Override
+    public Optional<V> get(String path) {
+        Cached<V> element = contents().elements().get(path);
+        if (element != null) {
+            return element.value();
+        }
+        AbsolutePath parsed = AbsolutePath.parse(path); // a path that can never be there is a mistake
+        if (!parsed.startsWith(root) || parsed.equals(root)) {
+            throw new IllegalArgumentException(path + " is not below " + root + ", so this cache does not contain it");
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public CacheContents<V> contents() {
+        WhatnotException why = ended;
+        if (why != null) {
+            throw new WhatnotException(
+                    why.code(), Outcome.NOT_APPLIED, this + " no longer follows changes: " + why.explanation());
+        }
+        return contents;
+    }
+
+    @Override
+    public Revision revision() {
+        return contents.revision();
+    }
+
+    @Override
+    public void await(Revision revision, Duration atMost) throws InterruptedException {
+        long left = TimeUnit.NANOSECONDS.convert(atMost);
+        lock.lockInterruptibly();
+        try {
+            while (contents().revision().compareTo(revision) < 0) {
+                if (closed) {
+                    throw new WhatnotException(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, this + " is closed");
+                }
+                if (left <= 0) {
+                    throw new WhatnotException(
+                            ErrorCode.TIMEOUT,
+                            Outcome.NOT_APPLIED,
+                            this + " is at revision " + revision() + ", and has not reached " + revision + " within "
+                                    + ReadableDuration.of(atMost));
+                }
+                left = moved.awaitNanos(left);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    // ---- following
+
+    /** Told by the watch, one call at a time. */
+    private final class Follower implements ClosableListener {
+        @Override
+        public void initialState(Revision at, List<ElementView> elements) {
+            follow(() -> replace(at, elements));
+        }
+
+        @Override
+        public void events(Revision at, List<WatchEvent> events) {
+            follow(() -> apply(at, events));
+        }
+
+        /** A cache that has missed a change, for want of memory perhaps, must not answer as if it had not. */
+        private void follow(Runnable step) {
+            try {
+                step.run();
+            } catch (RuntimeException | Error e) {
+                log.error("{} could not apply a change", WatchedCache.this, e);
+                subscription.close();
+                ended(new WhatnotException(
+                        ErrorCode.INTERNAL, Outcome.NOT_APPLIED, "it could not apply a change: " + e));
+            }
+        }
+
+        private void replace(Revision at, List<ElementView> elements) {
+            CacheContents<V> before = contents;
+            CacheContents<V> next = CacheContents.empty();
+            for (ElementView element : elements) {
+                AbsolutePath path = element.path();
+                if (!path.equals(root)) {
+                    next = next.with(path.toString(), cached(path, element.version(), element.value(), before));
+                }
+            }
+            publish(next.at(at), null);
+        }
+
+        private void apply(Revision at, List<WatchEvent> events) {
+            CacheContents<V> next = contents;
+            Set<String> paths = new HashSet<>();
+            for (WatchEvent event : events) {
+                if (!event.path().equals(root)) {
+                    String path = event.path().toString();
+                    Value value = event.value();
+                    next = next.with(path, value == null ? null : cached(event.path(), event.version(), value, next));
+                    paths.add(path);
+                }
+            }
+            publish(next.at(at), paths);
+        }
+
+        @Override
+        public void progress(Revision at) {
+            if (at.compareTo(contents.revision()) > 0) {
+                publish(contents.at(at), Set.of());
+            }
+        }
+
+        @Override
+        public void ended(WhatnotException why) {
+            log.warn("{} no longer follows changes: {}", WatchedCache.this, why.getMessage());
+            ended = why;
+            wakeAll();
+            listeners.forEach(listener -> listener.ended(why));
+        }
+
+        @Override
+        public void clientClosed(WhatnotException why) {
+            closeContents();
+        }
+    }
+
+    /** An element with its value parsed, unless the cache has it already; null if it has no value. */
+    private @Nullable Cached<V> cached(AbsolutePath path, long version, Value value, CacheContents<V> present) {
+        if (value.equals(Value.NONE)) {
+            return null;
+        }
+        SubtreeDigest digest = SubtreeDigest.of(path, version, value);
+        Cached<V> before = present.elements().get(path.toString());
+        if (before != null && before.digest().equals(digest)) {
+            return before;
+        }
+        try {
+            V parsed = Objects.requireNonNull(parser.parse(value), "the parser returned null");
+            return new Cached<>(Optional.of(parsed), digest, null);
+        } catch (Throwable e) { // whatever it is, the cache goes on
+            Optional<V> kept = before == null ? Optional.empty() : before.value();
+            log.warn(
+                    "the value at {} can't be parsed; the cache {}",
+                    path,
+                    kept.isPresent() ? "keeps the previous value" : "has no value there",
+                    e);
+            return new Cached<>(kept, digest, e instanceof Exception exception ? exception : new RuntimeException(e));
+        }
+    }
+
+    /**
+     * Shows readers something new.
+     *
+     * @param paths where it may differ from before; null for anywhere
+     */
+    private void publish(CacheContents<V> next, @Nullable Set<String> paths) {
+        contents = next;
+        wakeAll();
+        if (paths == null || !paths.isEmpty()) {
+            listeners.forEach(listener -> listener.changed(paths));
+        }
+    }
+
+    private void wakeAll() {
+        lock.lock();
+        try {
+            moved.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    // ---- listeners
+
+    @Override
+    public void addListener(Listener<V> listener) {
+        Objects.requireNonNull(listener, "listener must not be null");
+        CacheListener<V> added = new CacheListener<>(log, listener, () -> contents, callbacks);
+        listeners.add(added);
+        added.changed(null);
+        WhatnotException why = ended;
+        if (why != null) {
+            added.ended(why);
+        }
+    }
+
+    @Override
+    public void removeListener(Listener<V> listener) {
+        listeners.removeIf(each -> each.isFor(listener));
+    }
+
+    @Override
+    public void close() {
+        subscription.close();
+        closeContents();
+    }
+
+    private void closeContents() {
+        closed = true;
+        listeners.forEach(CacheListener::close);
+        listeners.clear();
+        wakeAll();
+    }
+
+    @Override
+    public String toString() {
+        return "the cache of " + root;
+    }
+}

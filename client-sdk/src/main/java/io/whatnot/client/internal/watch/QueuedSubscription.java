@@ -1,0 +1,339 @@
+package io.whatnot.client.internal.watch;
+
+import io.whatnot.client.EventMultiplexer.Subscriber;
+import io.whatnot.client.EventMultiplexer.WhenFull;
+import io.whatnot.client.Outcome;
+import io.whatnot.client.WatchListener;
+import io.whatnot.client.WatchRequest;
+import io.whatnot.client.WatchSubscription;
+import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.ClientFuture;
+import io.whatnot.core.model.ElementView;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.WatchEvent;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * A subscriber of a {@link MultiplexedWatch} with the events that wait for it. It reads the state by a watch of its own, which ends when the state is
+ * there: events of the shared watch up to that revision are left out, and later ones follow.
+ */
+final class QueuedSubscription implements WatchSubscription {
+    private record State(Revision at, List<ElementView> elements) {}
+
+    private final Logger log;
+    private final int capacity;
+    private final WhenFull whenFull;
+    private final Subscriber subscriber;
+    private final WatchRequest withState;
+    private final Executor callbacks;
+    private final Executor later;
+    private final Consumer<QueuedSubscription> onClose;
+    private final CompletableFuture<Revision> started = new CompletableFuture<>();
+
+    private final ReentrantLock lock = new ReentrantLock();
+    // Guarded.
+    private final EventQueue events;
+    /** What the subscriber is to be told first; null for nothing. */
+    private @Nullable State state;
+    /** Whether that is still to be read. Events wait until it is there. */
+    private boolean wantsState = true;
+
+    private boolean readsState;
+    /** How old the state may be at most, or is. Earlier events are left out. */
+    private Revision stateAt = Revision.NONE;
+
+    private Revision progress = Revision.NONE;
+    private @Nullable WhatnotException end;
+    /** Whether a task is there that tells the subscriber. */
+    private boolean telling;
+
+    private volatile Revision told = Revision.NONE;
+    private volatile boolean closed;
+
+    /**
+     * A subscriber who wants to know the state.
+     *
+     * @param withState a watch that tells it
+     * @param callbacks where the subscriber is called
+     * @param later runs a task after a pause
+     * @param onClose told when nothing more is to be offered
+     */
+    QueuedSubscription(
+            Logger log,
+            int capacity,
+            WhenFull whenFull,
+            Subscriber subscriber,
+            WatchRequest withState,
+            Executor callbacks,
+            Executor later,
+            Consumer<QueuedSubscription> onClose) {
+        this.log = log;
+        this.events = new EventQueue(capacity, whenFull);
+        this.capacity = capacity;
+        this.whenFull = whenFull;
+        this.subscriber = subscriber;
+        this.withState = withState;
+        this.callbacks = callbacks;
+        this.later = later;
+        this.onClose = onClose;
+    }
+
+    // ---- from the shared watch, one call at a time; never waits
+
+    /** All events of a revision. */
+    void offer(Revision at, List<WatchEvent> all) {
+        lock.lock();
+        try {
+            if (end != null || (!wantsState && at.compareTo(stateAt) <= 0)) {
+                return;
+            }
+            if (!events.add(at, all)) {
+                fallenBehind(at);
+            }
+        } finally {
+            lock.unlock();
+        }
+        startTelling();
+    }
+
+    private void fallenBehind(Revision at) {
+        if (whenFull == WhenFull.END) {
+            end = new WhatnotException(
+                    ErrorCode.RESOURCE_EXHAUSTED,
+                    Outcome.NOT_APPLIED,
+                    "the subscriber is too slow: more than " + capacity
+                            + " events are waiting; subscribe again, with a larger capacity or another policy");
+            return;
+        }
+        state = null;
+        stateAt = at;
+        wantsState = true;
+        if (!readsState) {
+            readsState = true;
+            later.execute(this::readState);
+        }
+    }
+
+    /** The shared watch has missed events, and has the state instead. */
+    void startOver(Revision at, List<ElementView> elements) {
+        lock.lock();
+        try {
+            stateIs(new State(at, elements));
+        } finally {
+            lock.unlock();
+        }
+        startTelling();
+    }
+
+    /**
+     * Everything up to a revision was offered.
+     *
+     * @param since the revision after which the shared watch began
+     */
+    void progress(Revision since, Revision upTo) {
+        boolean read;
+        lock.lock();
+        try {
+            progress = upTo;
+            read = wantsState && !readsState && end == null;
+            if (read) {
+                readsState = true;
+                stateAt = stateAt.compareTo(since) < 0 ? since : stateAt;
+            }
+        } finally {
+            lock.unlock();
+        }
+        if (read) {
+            readState();
+        } else {
+            startTelling();
+        }
+    }
+
+    void end(WhatnotException why) {
+        lock.lock();
+        try {
+            end = end == null ? why : end;
+        } finally {
+            lock.unlock();
+        }
+        startTelling();
+    }
+
+    // ---- the state
+
+    private void readState() {
+        WatchSubscription reading = withState.start(new WatchListener() {
+            @Override
+            public void initialState(Revision at, List<ElementView> elements) {
+                wasRead(new State(at, elements));
+            }
+
+            @Override
+            public void events(Revision at, List<WatchEvent> events) {
+                // the shared watch tells them
+            }
+        });
+        reading.started().whenComplete((at, failure) -> {
+            reading.close();
+            startFailed(failure);
+            lock.lock();
+            try {
+                // After a failure the shared watch tells its progress when a node can be reached again.
+                readsState = wantsState && failure == null && !closed;
+                if (readsState) {
+                    later.execute(this::readState);
+                }
+            } finally {
+                lock.unlock();
+            }
+        });
+    }
+
+    /** Whoever waits for the start is told; the shared watch goes on trying. */
+    void startFailed(@Nullable Throwable failure) {
+        if (failure != null) {
+            started.completeExceptionally(failure);
+        }
+    }
+
+    private void wasRead(State found) {
+        lock.lock();
+        try {
+            if (!wantsState || found.at.compareTo(stateAt) < 0) { // the node lags, or too much has happened since
+                return;
+            }
+            stateIs(found);
+        } finally {
+            lock.unlock();
+        }
+        startTelling();
+    }
+
+    private void stateIs(State found) {
+        events.forgetUpTo(found.at);
+        state = found;
+        stateAt = found.at;
+        wantsState = false;
+    }
+
+    // ---- to the subscriber
+
+    private void startTelling() {
+        lock.lock();
+        try {
+            if (telling || closed) {
+                return;
+            }
+            telling = true;
+        } finally {
+            lock.unlock();
+        }
+        callbacks.execute(this::tellAll);
+    }
+
+    private void tellAll() {
+        for (Runnable next = next(); next != null; next = next()) {
+            next.run();
+        }
+    }
+
+    /** What the subscriber is to be told now; null for nothing, and then the task ends. */
+    private @Nullable Runnable next() {
+        lock.lock();
+        try {
+            Runnable next = closed ? null : nextOrNull();
+            telling = next != null;
+            return next;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private @Nullable Runnable nextOrNull() {
+        State first = state;
+        WhatnotException why = end;
+        if (first != null) {
+            state = null;
+            return () -> tell(first);
+        }
+        if (!wantsState && !events.isEmpty()) {
+            long missed = events.takeDropped();
+            Revision at = events.oldest();
+            List<WatchEvent> all = events.takeOldest();
+            return () -> tell(missed, at, all);
+        }
+        if (why != null) {
+            return () -> tell(why);
+        }
+        Revision upTo = progress;
+        return wantsState || upTo.compareTo(told) <= 0
+                ? null
+                : () -> {
+                    told = upTo;
+                    call(() -> subscriber.progress(upTo));
+                };
+    }
+
+    private void tell(State first) {
+        Revision last = told;
+        if (!last.equals(Revision.NONE)) {
+            call(() -> subscriber.resynced(last, first.at));
+        }
+        call(() -> subscriber.initialState(first.at, first.elements));
+        told = first.at;
+        started.complete(first.at);
+    }
+
+    private void tell(long missed, Revision at, List<WatchEvent> all) {
+        if (missed > 0) {
+            call(() -> subscriber.dropped(missed));
+        }
+        call(() -> subscriber.events(at, all));
+        told = at;
+    }
+
+    private void tell(WhatnotException why) {
+        started.completeExceptionally(why);
+        call(() -> subscriber.ended(why));
+        close();
+    }
+
+    private void call(Runnable told) {
+        if (closed) {
+            return;
+        }
+        try {
+            told.run();
+        } catch (Throwable e) { // whatever it is, the subscriber is told of the next change
+            log.error("a subscriber of an event multiplexer failed", e);
+        }
+    }
+
+    // ---- for users
+
+    @Override
+    public CompletableFuture<Revision> started() {
+        return ClientFuture.of(started, callbacks);
+    }
+
+    @Override
+    public Revision position() {
+        return told;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        onClose.accept(this);
+        started.completeExceptionally(
+                new WhatnotException(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, "the subscription was closed"));
+    }
+}

@@ -1,0 +1,42 @@
+package io.whatnot.client.internal.wire;
+
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The event loops of all clients in this process. Their threads start with the first connections, and end when the last client is closed. gRPC's own
+ * would live a second longer: an application server would report them as leaked, and the JVM would wait 0.3 s for them when it exits.
+ */
+final class SharedEventLoops {
+    /** Netty runs what is left to do for as long as new tasks come, with pauses of this length. */
+    private static final long QUIET_MILLIS = 100;
+
+    private static final long SHUTDOWN_MILLIS_MAX = 1_000;
+
+    /** Those of this process. */
+    static final SharedEventLoops OF_PROCESS = new SharedEventLoops();
+
+    private int users;
+    private @Nullable EventLoopGroup group;
+
+    /** To be followed by {@link #release}, once. */
+    synchronized EventLoopGroup acquire() {
+        if (users++ == 0) {
+            group = new MultiThreadIoEventLoopGroup(
+                    0, new DefaultThreadFactory("whatnot-client-io", true), NioIoHandler.newFactory());
+        }
+        return Objects.requireNonNull(group);
+    }
+
+    synchronized void release() {
+        if (--users == 0) {
+            Objects.requireNonNull(group).shutdownGracefully(QUIET_MILLIS, SHUTDOWN_MILLIS_MAX, TimeUnit.MILLISECONDS);
+            group = null;
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package io.whatnot.client.internal.wire;
+
+import io.grpc.ManagedChannel;
+import io.whatnot.client.Credentials;
+import io.whatnot.core.wire.Tokens;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Tokens that the application supplies. */
+public final class SuppliedTokens implements Tokens {
+    private final Credentials.Token credentials;
+    private final Executor executor;
+    private @Nullable String refused;
+
+    /**
+     * @param executor where the application's code runs, which may block
+     */
+    public SuppliedTokens(Credentials.Token credentials, Executor executor) {
+        this.credentials = credentials;
+        this.executor = executor;
+    }
+
+    @Override
+    public CompletableFuture<String> next(ManagedChannel channel) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    String token = credentials.tokens().get();
+                    if (token == null || !token.matches("[\\x21-\\x7e]+")) {
+                        throw new IllegalStateException(
+                                token == null
+                                        ? "the supplier returned null"
+                                        : "the supplier returned an invalid token");
+                    }
+                    return token;
+                },
+                executor);
+    }
+
+    /** The same token twice will not be accepted the third time. */
+    @Override
+    public synchronized boolean mayDoBetter(String token) {
+        boolean isAnother = !token.equals(refused);
+        refused = token;
+        return isAnother;
+    }
+}

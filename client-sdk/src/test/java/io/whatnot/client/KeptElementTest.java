@@ -1,0 +1,125 @@
+package io.whatnot.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.whatnot.core.model.ElementView;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.PathException;
+import io.whatnot.core.model.Value;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A kept element is there while its client lives, whoever takes it away. */
+@Timeout(60)
+final class KeptElementTest {
+    private static final String PATH = "/services/billing/1";
+
+    private final NamespaceManager whatnot = NamespaceManager.local();
+    private final Namespace ns = whatnot.namespace("shop");
+
+    @AfterEach
+    void close() {
+        whatnot.close();
+    }
+
+    private ElementView awaitText(String text) {
+        return await().atMost(Duration.ofSeconds(20))
+                .until(
+                        () -> ns.get(PATH),
+                        found -> found.map(ElementView::value).equals(Optional.of(Value.of(text))))
+                .orElseThrow();
+    }
+
+    @Test
+    void itIsThereAtOnceAndGoneWhenItIsClosed() throws Exception {
+        KeptElement kept = ns.keep(PATH, Value.of("10.0.0.1:80"));
+        assertThat(ns.get(PATH)).hasValueSatisfying(element -> {
+            assertThat(element.value().text()).isEqualTo("10.0.0.1:80");
+            assertThat(element.ephemeralSession()).isPositive();
+        });
+        kept.close();
+        kept.close();
+        await().atMost(Duration.ofSeconds(20)).until(() -> !ns.exists(PATH));
+    }
+
+    @Test
+    void itIsPutAgainAfterItsSessionHasEnded() throws Exception {
+        try (KeptElement kept = ns.keep(PATH, Value.of("a"))) {
+            long session = ns.get(PATH).orElseThrow().ephemeralSession();
+            whatnot.admin().endSession(session);
+            assertThat(awaitText("a").ephemeralSession()).isNotEqualTo(session);
+            assertThat(kept).isNotNull();
+        }
+    }
+
+    @Test
+    void itIsPutAgainWhenSomebodyHasDeletedItWithItsLastValue() throws Exception {
+        try (KeptElement kept = ns.keep(PATH, Value.of("a"))) {
+            kept.value(Value.of("b"));
+            kept.value(Value.of("c"));
+            awaitText("c");
+            ns.delete(PATH);
+            awaitText("c");
+        }
+    }
+
+    @Test
+    void whatSomebodyElseHasPutThereIsNotDeleted() throws Exception {
+        KeptElement kept = ns.keep(PATH, Value.of("a"));
+        ns.put(PATH, Value.of("another's"));
+        kept.close();
+        ns.put("/later", Value.of("x"));
+        assertThat(awaitText("another's").ephemeralSession()).isZero();
+    }
+
+    @Test
+    void whatCannotBePutIsNotKept() throws Exception {
+        ns.put(PATH + "/child", Value.of("x"));
+        assertThatThrownBy(() -> ns.keep(PATH, Value.of("a")))
+                .isInstanceOfSatisfying(
+                        WhatnotException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.HAS_CHILDREN));
+        assertThatThrownBy(() -> ns.keep("services", Value.of("a"))).isInstanceOf(PathException.class);
+        assertThat(ns.get(PATH).orElseThrow().value()).isEqualTo(Value.NONE);
+    }
+
+    @Test
+    void whileSomebodyHoldsItLockedItIsTriedAgain() throws Exception {
+        try (KeptElement kept = ns.keep(PATH, Value.of("a"))) {
+            try (LeaseContext lease = ns.lease(PATH).acquire()) {
+                ns.delete(PATH, Put.with().lease(lease));
+            }
+            awaitText("a");
+            assertThat(kept).isNotNull();
+        }
+    }
+
+    @Test
+    void itIsKeptOnAfterItsNamespaceWasDropped() throws Exception {
+        try (KeptElement kept = ns.keep(PATH, Value.of("a"))) {
+            for (int i = 0; i < 3; i++) {
+                whatnot.dropNamespace("shop");
+                awaitText("a");
+                ns.delete(PATH);
+                awaitText("a");
+            }
+            assertThat(kept).isNotNull();
+        }
+    }
+
+    @Test
+    void anInstanceIsListedByACacheOfItsService() throws Exception {
+        try (SubtreeCache<String> instances = ns.cache("/services/billing", Value::text)) {
+            KeptElement kept = ns.keep(PATH, Value.of("10.0.0.1:80"));
+            await().atMost(Duration.ofSeconds(20))
+                    .until(() -> instances.contents().values().containsValue("10.0.0.1:80"));
+            kept.close();
+            await().atMost(Duration.ofSeconds(20))
+                    .until(() -> instances.contents().values().isEmpty());
+        }
+    }
+}

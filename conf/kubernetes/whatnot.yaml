@@ -1,0 +1,103 @@
+# Three nodes in Kubernetes: kubectl apply -f conf/kubernetes/whatnot.yaml
+#
+# Clients in the same namespace connect to whatnot-0.whatnot:7400,whatnot-1.whatnot:7400,whatnot-2.whatnot:7400.
+
+# Gives each node a DNS name. The nodes must find each other before they are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: whatnot
+  labels: {app: whatnot}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {app: whatnot}
+  ports:
+    - {name: client, port: 7400}
+    - {name: raft, port: 7401}
+    - {name: http, port: 7402}
+---
+# A majority must keep running. The log is in memory here, so the data is lost if all nodes stop at once.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: whatnot
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: whatnot}
+---
+# This configuration has no TLS and no access control. So only pods of this Kubernetes namespace can connect; they have full access.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: whatnot
+spec:
+  podSelector:
+    matchLabels: {app: whatnot}
+  ingress:
+    - from: [{podSelector: {}}]
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: whatnot
+spec:
+  serviceName: whatnot
+  replicas: 3
+  podManagementPolicy: Parallel # the cluster starts only when all nodes run
+  selector:
+    matchLabels: {app: whatnot}
+  template:
+    metadata:
+      labels: {app: whatnot}
+    spec:
+      terminationGracePeriodSeconds: 30 # a leader hands over leadership before it stops
+      securityContext: {runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app: whatnot}
+      containers:
+        - name: node
+          image: whatnot # the image of conf/container/Dockerfile, in your registry
+          env:
+            - name: NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            - name: WHATNOT_NODE
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: WHATNOT_NODES
+              value: "\
+                whatnot-0=whatnot-0.whatnot.$(NAMESPACE).svc:7400/whatnot-0.whatnot.$(NAMESPACE).svc:7401,\
+                whatnot-1=whatnot-1.whatnot.$(NAMESPACE).svc:7400/whatnot-1.whatnot.$(NAMESPACE).svc:7401,\
+                whatnot-2=whatnot-2.whatnot.$(NAMESPACE).svc:7400/whatnot-2.whatnot.$(NAMESPACE).svc:7401"
+          ports:
+            - {name: client, containerPort: 7400}
+            - {name: raft, containerPort: 7401}
+            - {name: http, containerPort: 7402}
+          livenessProbe:
+            httpGet: {path: /livez, port: http}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /readyz, port: http}
+            periodSeconds: 5
+            timeoutSeconds: 5
+          resources:
+            requests: {cpu: 500m, memory: 1Gi}
+            limits: {memory: 1Gi} # 70 % of it is the heap
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/whatnot}
+  # A node's votes must survive its pod. This needs little space, unless the log is on disk (WHATNOT_RAFT_LOG: rocksdb).
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 1Gi}

@@ -1,0 +1,53 @@
+# Alerts for Prometheus. Add this file to rule_files. docs/monitoring.md describes the metrics.
+groups:
+  - name: whatnot
+    rules:
+      - alert: WhatnotHasNoLeader
+        expr: sum(whatnot_leader) == 0
+        for: 15s
+        labels: {severity: critical}
+        annotations:
+          summary: The cluster has no leader, so clients can't acquire locks or change data.
+          description: There is no majority of voters that can reach each other. See "When something is wrong" in docs/operations.md.
+
+      - alert: WhatnotNodeNotReady
+        expr: whatnot_ready == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not serve clients. Its page /healthz has the reason."
+
+      - alert: WhatnotNodeDown
+        expr: up{job="whatnot"} == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer. A cluster of three nodes can't lose another node now."
+
+      - alert: WhatnotLeaderChangesOften
+        expr: max(changes(whatnot_term[15m])) > 4
+        labels: {severity: warning}
+        annotations:
+          summary: The leader changes often. The machines are too busy, or the network loses messages.
+          description: Raise raft.electionTimeoutMillis on all nodes, or give them more CPU.
+
+      - alert: WhatnotStateNearlyFull
+        expr: max(whatnot_state_bytes / whatnot_state_max_bytes) > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The state uses more than 80 % of its limit. At the limit, the cluster refuses writes.
+          description: Give the nodes more heap, or delete elements. Pruning policies delete idle elements automatically.
+
+      - alert: WhatnotCommitsAreSlow
+        expr: histogram_quantile(0.99, sum by (le) (rate(whatnot_commit_seconds_bucket[5m]))) > 0.5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 1 % of all changes take longer than half a second.
+
+      - alert: WhatnotHasMetABug
+        expr: increase(whatnot_observer_failures_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} had an internal error, but continues. Its log has the details. Please report it."

@@ -1,0 +1,4 @@
+# The address of Prometheus for Grafana, in conf/container/compose.yaml.
+apiVersion: 1
+datasources:
+  - {name: Prometheus, type: prometheus, url: "http://prometheus:9090", isDefault: true}

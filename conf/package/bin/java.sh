@@ -1,0 +1,106 @@
+# Common functions of the launchers and the project's scripts: finds Java, and starts a node or the command-line client.
+
+die() {
+  echo "$*" >&2
+  exit 1
+}
+
+if [ -n "${JAVA_HOME:-}" ] && [ -x "$JAVA_HOME/bin/java" ]; then
+  java=$JAVA_HOME/bin/java
+else
+  java=$(command -v java) || die "java is not on the PATH: install Java 17 or newer, or set JAVA_HOME."
+fi
+
+# This file identifies the JDK. Asking Java for its version would take a second on a busy machine.
+jdk_release=$(readlink -f "$java")
+jdk_release=${jdk_release%/*/*}/release
+
+# Reads the file with what the shell has built in: each program that is started here delays every command by some milliseconds.
+jdk_version() {
+  version=
+  if [ -r "$jdk_release" ]; then
+    while IFS='="' read -r name _ value _; do
+      if [ "$name" = JAVA_VERSION ]; then
+        value=${value#1.}
+        version=${value%%[!0-9]*}
+      fi
+    done <"$jdk_release"
+  fi
+  if [ -z "$version" ]; then
+    version=$("$java" -XshowSettings:properties -version 2>&1 |
+      sed -n 's/^ *java.specification.version = \(1\.\)\{0,1\}\([0-9]*\).*/\2/p')
+  fi
+  echo "$version"
+}
+
+# The flags that depend on the JDK. Newer JDKs need permissions for libraries. Older ones would write statistics for jstat 20 times a second.
+jvm_flags() {
+  version=$(jdk_version)
+  [ -n "$version" ] || die "The version of $java is unknown: install Java 17 or newer, or set JAVA_HOME."
+  [ "$version" -ge 17 ] || die "$java is Java $version: install Java 17 or newer, or set JAVA_HOME."
+  if [ "$version" -ge 24 ]; then
+    echo "--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
+  else
+    echo "-XX:PerfDataSamplingInterval=1000"
+  fi
+}
+
+# With few cores, the threads of the concurrent collector (G1) slow down the others.
+collector() {
+  if [ "$(nproc 2>/dev/null || echo 4)" -lt 4 ]; then
+    echo "-XX:+UseSerialGC"
+  fi
+}
+
+# The heap of a node: an eighth of the memory, from 256 MB to 1 GB. It has its full size from the start, which saves the time to grow it.
+# The system provides the memory only when it is used.
+node_heap() {
+  kilobytes=$(sed -n 's/^MemTotal: *\([0-9]*\) kB/\1/p' /proc/meminfo 2>/dev/null || true)
+  megabytes=$((${kilobytes:-8388608} / 1024 / 8))
+  [ "$megabytes" -ge 256 ] || megabytes=256
+  [ "$megabytes" -le 1024 ] || megabytes=1024
+  echo "-Xms${megabytes}m -Xmx${megabytes}m"
+}
+
+# unless_given HEAP COLLECTOR OPTIONS: the flags for this heap and this collector, unless the user's options already set them. Java refuses to
+# start with contradictory flags.
+unless_given() {
+  given=" $3 ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}"
+  case $given in
+    *' -Xm'[sx]* | *HeapSize=* | *RAMPercentage=*) ;;
+    *) echo "$1" ;;
+  esac
+  case $given in
+    *-XX:+Use*GC*) ;;
+    *) echo "$2" ;;
+  esac
+}
+
+# exec_node CLASS_PATH ARGUMENT...: this process becomes a node. WHATNOT_NODE_OPTS has more options for Java.
+exec_node() {
+  jars=$1
+  shift
+  flags=$(jvm_flags) || exit 1
+  # shellcheck disable=SC2046,SC2086 # flags are words
+  exec "$java" $flags $(unless_given "$(node_heap)" "$(collector)" "${WHATNOT_NODE_OPTS:-}") -XX:+ExitOnOutOfMemoryError \
+    -Dio.netty.allocator.type=pooled \
+    ${WHATNOT_LOG_CONFIG:+-Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider -Dslf4j.internal.verbosity=WARN "-Dlogback.configurationFile=$WHATNOT_LOG_CONFIG"} \
+    ${WHATNOT_NODE_OPTS:-} -cp "$jars" io.whatnot.node.NodeMain "$@"
+}
+
+# exec_client CLASS_PATH ARGUMENT...: this process becomes the command-line client. WHATNOT_CLI_OPTS has more options for Java. If $class_archive names
+# a file, Java uses this archive of classes; see bin/prepare.
+exec_client() {
+  jars=$1
+  shift
+  flags=$(jvm_flags) || exit 1
+  # Only a benchmark runs long enough for Java's second compiler to be worth its time.
+  case " $* " in
+    *' bench '*) compiler= ;;
+    *) compiler='-XX:TieredStopAtLevel=1 -XX:CICompilerCount=1' ;;
+  esac
+  # shellcheck disable=SC2046,SC2086 # flags are words
+  exec "$java" $flags $(unless_given -Xmx512m -XX:+UseSerialGC "${WHATNOT_CLI_OPTS:-}") $compiler \
+    ${class_archive:+-Xlog:disable "-Xlog:all=error,cds*=off:stderr" "-XX:SharedArchiveFile=$class_archive"} \
+    -Dio.netty.allocator.type=pooled -Dio.netty.jfr.enabled=false ${WHATNOT_CLI_OPTS:-} -cp "$jars" io.whatnot.cli.Whatnot "$@"
+}

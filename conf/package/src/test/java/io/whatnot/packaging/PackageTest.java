@@ -1,0 +1,282 @@
+package io.whatnot.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The package, unpacked and started as on a server. */
+@Timeout(60)
+final class PackageTest {
+    private static final int DONE = 0;
+    private static final int FAILED = 1;
+    /** So that a node starts soon on a busy machine. */
+    private static final Map<String, String> SMALL = Map.of(
+            "WHATNOT_NODE_OPTS", "-Xmx128m -XX:TieredStopAtLevel=1",
+            "WHATNOT_CLI_OPTS", "-Xmx128m -XX:TieredStopAtLevel=1");
+
+    @TempDir
+    static Path folder;
+
+    /** In a folder whose name has a space, as some have. */
+    private static Path unpacked;
+
+    @BeforeAll
+    static void unpack() throws Exception {
+        Path servers = Files.createDirectory(folder.resolve("on a server"));
+        Path archive = only(Path.of("target"), "whatnot-*.tar.gz").toAbsolutePath();
+        assertThat(run(Map.of(), "tar", "-xzf", archive.toString(), "-C", servers.toString()))
+                .isEqualTo(new Ran(DONE, ""));
+        unpacked = only(servers, "whatnot-*");
+    }
+
+    private static Path only(Path parent, String glob) throws IOException {
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(parent, glob)) {
+            List<Path> paths = new ArrayList<>();
+            found.forEach(paths::add);
+            assertThat(paths).as("%s in %s", glob, parent).hasSize(1);
+            return paths.get(0);
+        }
+    }
+
+    @Test
+    void aNodeStartsBecomesReadyGrantsALockAndStopsWhenItIsTold() throws Exception {
+        // By a link in another folder, as in /usr/local/bin.
+        Path launcher = Files.createSymbolicLink(folder.resolve("node"), program("whatnot-node"));
+        List<String> endpoints = freeEndpoints(3);
+        Path output = folder.resolve("output");
+        Process node = process(
+                        SMALL,
+                        launcher.toString(),
+                        "--node=n1",
+                        "--nodes=n1=" + endpoints.get(0) + "/" + endpoints.get(1),
+                        "--listen.http=" + endpoints.get(2),
+                        "--data=" + folder.resolve("data"))
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            await().atMost(Duration.ofSeconds(40)).until(() -> {
+                assertThat(node.isAlive()).as(Files.readString(output)).isTrue();
+                return isReady(endpoints.get(2));
+            });
+
+            Ran lock =
+                    run(SMALL, program("whatnot").toString(), "-c", endpoints.get(0), "lock", "/job", "echo", "held");
+            assertThat(lock).isEqualTo(new Ran(DONE, "held\n"));
+
+            node.destroy(); // SIGTERM; it reaches the node because the launcher has become Java
+            assertThat(node.waitFor(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(node.exitValue()).isEqualTo(DONE);
+            assertThat(Files.readString(output)).contains("the node has stopped");
+        } finally {
+            node.destroyForcibly();
+        }
+    }
+
+    @Test
+    void theLogIsInJsonIfTheFileForLogbackIsNamed() throws Exception {
+        Path config = unpacked.resolve("conf").resolve("logback.xml");
+        Path noFolder = Files.createFile(folder.resolve("no folder"));
+        String node = program("whatnot-node").toString();
+        Map<String, String> json = new HashMap<>(SMALL);
+        json.put("WHATNOT_LOG_CONFIG", config.toString());
+
+        Ran ran = run(json, node, "--node=n1", "--nodes=n1=127.0.0.1:1/127.0.0.1:2", "--data=" + noFolder);
+
+        assertThat(ran.code).isEqualTo(FAILED);
+        assertThat(ran.out.lines())
+                .isNotEmpty()
+                .allSatisfy(line ->
+                        assertThat(line).matches("\\{\"timestamp\":[0-9]+,\"level\":.*\"formattedMessage\":.*}"));
+
+        json.put("WHATNOT_LOG_CONFIG", "/no/file");
+        assertThat(run(json, node).out).startsWith("WHATNOT_LOG_CONFIG is \"/no/file\", which can't be read");
+    }
+
+    @Test
+    void anArchiveOfClassesIsMadeAndUsed() throws Exception {
+        String whatnot = program("whatnot").toString();
+        Ran prepared = run(SMALL, program("prepare").toString());
+        assertThat(prepared.code).as(prepared.out).isEqualTo(DONE);
+        assertThat(prepared.out).endsWith("Done: commands start faster now.\n");
+        assertThat(unpacked.resolve("classes.jsa")).isNotEmptyFile();
+
+        Map<String, String> strict =
+                Map.of("WHATNOT_CLI_OPTS", "-Xmx128m -Xshare:on"); // fails if the archive does not fit
+
+        assertThat(run(strict, whatnot, "--version").out).matches("whatnot .*\n");
+    }
+
+    @Test
+    void theNodeOfAnInterruptedPreparationEndsToo() throws Exception {
+        Process prepare = process(Map.of(), program("prepare").toString())
+                .redirectOutput(folder.resolve("prepare").toFile())
+                .start();
+        Optional<ProcessHandle> node = await().atMost(Duration.ofSeconds(40))
+                .until(
+                        () -> prepare.toHandle()
+                                .descendants()
+                                .filter(child ->
+                                        child.info().command().orElse("").endsWith("/java"))
+                                .findFirst(),
+                        Optional::isPresent);
+
+        prepare.destroy(); // SIGTERM
+
+        assertThat(prepare.waitFor(40, TimeUnit.SECONDS)).isTrue();
+        assertThat(node).hasValueSatisfying(each -> assertThat(each.isAlive()).isFalse());
+    }
+
+    private static boolean isReady(String endpoint) throws InterruptedException {
+        try {
+            HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + endpoint + "/readyz"))
+                    .build();
+            return HttpClient.newHttpClient()
+                            .send(request, BodyHandlers.discarding())
+                            .statusCode()
+                    == 200;
+        } catch (IOException e) {
+            return false; // it does not listen yet
+        }
+    }
+
+    @Test
+    void theConfigurationInThePackageIsGoodAsItIs() throws Exception {
+        String config = "--config=" + unpacked.resolve("conf").resolve("whatnot.yaml");
+        assertThat(run(SMALL, program("whatnot-node").toString(), config, "--check"))
+                .isEqualTo(new Ran(DONE, "the configuration is valid\n"));
+    }
+
+    @Test
+    void eachLibraryIsThereInOneVersionAndOnTheListOfLibraries() throws IOException {
+        String listed = Files.readString(unpacked.resolve("sbom.json"));
+        try (Stream<Path> jars = Files.walk(unpacked.resolve("lib")).filter(Files::isRegularFile)) {
+            assertThat(jars.map(jar -> jar.getFileName().toString().replaceFirst("-[0-9].*", "")))
+                    .contains("whatnot-raft-node", "whatnot-cli", "slf4j-simple")
+                    .doesNotHaveDuplicates()
+                    .allSatisfy(name -> assertThat(listed).contains("\"name\" : \"" + name + "\""));
+        }
+    }
+
+    @Test
+    void anOldJavaAndNoJavaAreNamedWithWhatToDo() throws Exception {
+        Path old = javaThatSays("    java.specification.version = 1.8");
+        Path broken = javaThatSays("Segmentation fault");
+        for (String program : List.of("whatnot-node", "whatnot")) {
+            assertThat(run(Map.of("JAVA_HOME", old.toString()), program(program).toString(), "--help"))
+                    .isEqualTo(new Ran(
+                            FAILED, old + "/bin/java is Java 8: install Java 17 or newer, or set JAVA_HOME.\n"));
+            assertThat(run(
+                            Map.of("JAVA_HOME", broken.toString()),
+                            program(program).toString(),
+                            "--help"))
+                    .isEqualTo(new Ran(
+                            FAILED,
+                            "The version of " + broken + "/bin/java is unknown: install Java 17 or newer,"
+                                    + " or set JAVA_HOME.\n"));
+        }
+    }
+
+    @Test
+    void theOptionsOfAUserReplaceTheHeapAndTheCollectorThatTheLauncherChooses() throws Exception {
+        Path java = javaThatSays("    java.specification.version = 17");
+        Map<String, String> home = Map.of("JAVA_HOME", java.toString());
+        String node = program("whatnot-node").toString();
+
+        assertThat(run(home, node).out).contains(" -Xms", " -Xmx");
+
+        for (String variable : List.of("WHATNOT_NODE_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS")) {
+            Map<String, String> given =
+                    Map.of("JAVA_HOME", java.toString(), variable, "-XX:MaxRAMPercentage=70 -XX:+UseZGC");
+            assertThat(run(given, node).out).doesNotContain("-Xms", "-Xmx", "UseSerialGC");
+        }
+        assertThat(run(Map.of("JAVA_HOME", java.toString(), "WHATNOT_NODE_OPTS", "-Da=b"), node).out)
+                .contains(" -Xmx", " -Da=b ");
+    }
+
+    /** A home of Java whose program prints this line and its arguments. */
+    private static Path javaThatSays(String line) throws IOException {
+        Path home = Files.createTempDirectory(folder, "java");
+        Path java = Files.createDirectory(home.resolve("bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\necho '" + line + "'\necho \"$*\"\n");
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        return home;
+    }
+
+    // ---- processes
+
+    private static Path program(String name) {
+        return unpacked.resolve("bin").resolve(name);
+    }
+
+    /**
+     * What a program did.
+     *
+     * @param code its exit code
+     * @param out what it printed, complaints and all
+     */
+    private record Ran(int code, String out) {}
+
+    private static Ran run(Map<String, String> environment, String... command) throws Exception {
+        Path output = Files.createTempFile(folder, "output", "");
+        Process process =
+                process(environment, command).redirectOutput(output.toFile()).start();
+        try {
+            assertThat(process.waitFor(40, TimeUnit.SECONDS))
+                    .as("%s ends", String.join(" ", command))
+                    .isTrue();
+            return new Ran(process.exitValue(), Files.readString(output));
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    /** With the Java of this test, in another folder than that of the package. */
+    private static ProcessBuilder process(Map<String, String> environment, String... command) {
+        ProcessBuilder builder =
+                new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
+        builder.environment().keySet().removeIf(name -> name.startsWith("WHATNOT_") || name.contains("JAVA_"));
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().putAll(environment);
+        return builder;
+    }
+
+    /** Endpoints that nobody listens at. */
+    private static List<String> freeEndpoints(int count) throws IOException {
+        List<ServerSocket> sockets = new ArrayList<>();
+        List<String> endpoints = new ArrayList<>();
+        try {
+            for (int i = 0; i < count; i++) {
+                ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                sockets.add(socket);
+                endpoints.add("127.0.0.1:" + socket.getLocalPort());
+            }
+        } finally {
+            for (ServerSocket socket : sockets) {
+                socket.close();
+            }
+        }
+        return endpoints;
+    }
+}

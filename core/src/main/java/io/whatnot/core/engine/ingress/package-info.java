@@ -1,0 +1,10 @@
+/**
+ * Requests of clients, from the control stream to the proposer and back: decoding, checks, rate limits, and forwarding from a
+ * follower to the leader.
+ *
+ * <p>Packing requests into log entries belongs in {@code leader}; answering queries belongs in {@code read}.
+ */
+@NullMarked
+package io.whatnot.core.engine.ingress;
+
+import org.jspecify.annotations.NullMarked;

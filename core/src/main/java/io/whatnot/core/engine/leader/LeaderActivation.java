@@ -1,0 +1,136 @@
+package io.whatnot.core.engine.leader;
+
+import com.google.protobuf.ByteString;
+import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.model.ClusterCommand;
+import io.whatnot.core.model.Request;
+import io.whatnot.core.protocol.EntryCodec;
+import io.whatnot.core.protocol.RequestCodec;
+import io.whatnot.core.state.NamespaceStateMachine;
+import io.whatnot.core.state.State;
+import io.whatnot.core.time.Scheduler;
+import java.util.List;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Prepares a newly elected leader to serve clients. Before it serves, its disk must know the longest ttl in use. If the cluster may
+ * have lost committed entries, a new epoch must also have begun.
+ */
+public final class LeaderActivation {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderActivation.class);
+
+    /** How long after an entry that failed, though this node still leads, it is appended again. */
+    private static final long AGAIN_MILLIS = 50;
+
+    private final NamespaceStateMachine machine;
+    private final ReplicatedLog log;
+    private final Scheduler scheduler;
+    private final LongConsumer serve;
+    private long term;
+    /** The epoch that has to have begun before this node serves; 0 if none has to. */
+    private volatile long epochToBegin;
+
+    private volatile long noted;
+    /** What the disk was last asked to know of because of what was applied. */
+    private long asked;
+
+    /**
+     * The node does not lead yet.
+     *
+     * @param serve called with the term when this node may serve clients in it
+     */
+    public LeaderActivation(NamespaceStateMachine machine, ReplicatedLog log, Scheduler scheduler, LongConsumer serve) {
+        this.machine = machine;
+        this.log = log;
+        this.scheduler = scheduler;
+        this.serve = serve;
+    }
+
+    /** This node was elected. A second call for the same term has no effect. */
+    public synchronized void begin(long term, ReplicatedLog.@Nullable Reforming reforming) {
+        if (term == this.term) {
+            return;
+        }
+        this.term = term;
+        State state = machine.state();
+        if (reforming != null && state.epoch() < term) {
+            epochToBegin = term;
+            beginEpoch(term, Math.max(reforming.longestTtlMillis(), state.longestTtlMillis()));
+        } else {
+            epochToBegin = 0;
+            note(state.longestTtlMillis(), () -> serveIn(term));
+        }
+    }
+
+    private void beginEpoch(long term, long longestTtlMillis) {
+        LOG.warn(
+                "A majority of the nodes had lost their data. Epoch {} begins; changes made before it may be lost.",
+                term);
+        Request request = new Request(0, 0, 0, List.of(), "", new ClusterCommand.Epoch(term, longestTtlMillis));
+        ByteString encoded = RequestCodec.encode(request);
+        // Cluster time stands still until this is applied: nobody serves.
+        byte[] entry = EntryCodec.encode(machine.state().timeMillis(), List.of(encoded));
+        log.append(term, entry, () -> scheduler.schedule(AGAIN_MILLIS, () -> appendAgain(term, longestTtlMillis)));
+    }
+
+    private synchronized void appendAgain(long term, long longestTtlMillis) {
+        if (this.term == term && epochToBegin == term) {
+            beginEpoch(term, longestTtlMillis);
+        }
+    }
+
+    private synchronized void serveIn(long term) {
+        if (this.term == term && epochToBegin == 0) {
+            serve.accept(term);
+        }
+    }
+
+    /** This node leads no more. */
+    public synchronized void end() {
+        term = 0;
+        epochToBegin = 0;
+    }
+
+    /** Whether this node may answer for the cluster. */
+    public boolean isServing() {
+        return epochToBegin == 0;
+    }
+
+    /** An entry was applied, or a snapshot's state taken over. */
+    public void applied() {
+        State state = machine.state();
+        long awaited = epochToBegin;
+        if (awaited != 0 && state.epoch() >= awaited) {
+            begun(awaited, state);
+        } else if (state.longestTtlMillis() > asked) {
+            asked = state.longestTtlMillis();
+            note(state.longestTtlMillis(), () -> {});
+        }
+    }
+
+    private synchronized void begun(long epoch, State state) {
+        if (epochToBegin == epoch) {
+            epochToBegin = 0;
+            note(state.longestTtlMillis(), () -> serveIn(epoch));
+        }
+    }
+
+    /** Runs an action once this node's disk knows that a ttl of this length may be in use. */
+    public void note(long millis, Runnable then) {
+        if (millis <= noted) {
+            then.run();
+            return;
+        }
+        log.noteLongestTtl(millis, () -> {
+            noted(millis);
+            then.run();
+        });
+    }
+
+    private synchronized void noted(long millis) {
+        noted = Math.max(noted, millis);
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * Answers to queries on any node: waiting until the node's state is new enough, and keeping an old state for later pages.
+ *
+ * <p>Nothing here changes the state or knows the streams of clients.
+ */
+@NullMarked
+package io.whatnot.core.engine.read;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,47 @@
+package io.whatnot.core.engine;
+
+import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Change;
+import io.whatnot.core.model.WatchEvent;
+import io.whatnot.core.protocol.EventCodec;
+import io.whatnot.core.protocol.v1.V1;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An event as watchers get it, with what decides which watchers get it. The message is made once and shared by all
+ * connections and the history. Two of these are equal only if they are the same object, which makes lists of them cheap to compare.
+ */
+public final class EncodedEvent {
+    public final AbsolutePath path;
+    public final Change change;
+    /** With the previous value. */
+    public final V1.Event message;
+
+    private V1.@Nullable Event withoutPrevious;
+
+    private EncodedEvent(AbsolutePath path, Change change, V1.Event message) {
+        this.path = path;
+        this.change = change;
+        this.message = message;
+    }
+
+    public static EncodedEvent of(WatchEvent event) {
+        return new EncodedEvent(event.path(), event.change(), EventCodec.encode(event, true));
+    }
+
+    /** The event that {@link #message} was. */
+    public static EncodedEvent of(V1.Event message) {
+        return new EncodedEvent(AbsolutePath.parse(message.getPath()), EventCodec.decode(message.getChange()), message);
+    }
+
+    /** The message for a watch that asked for previous values, or did not. */
+    public V1.Event message(boolean previousValue) {
+        if (previousValue || !message.hasPrevious()) {
+            return message;
+        }
+        if (withoutPrevious == null) {
+            withoutPrevious = message.toBuilder().clearPrevious().build();
+        }
+        return withoutPrevious;
+    }
+}

@@ -1,0 +1,170 @@
+package io.whatnot.core.engine.watch;
+
+import io.whatnot.core.engine.EncodedEvent;
+import io.whatnot.core.engine.HeapBudget;
+import io.whatnot.core.engine.watch.EventHistory.Changes;
+import io.whatnot.core.model.WatchEvent;
+import io.whatnot.core.state.Applied;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The histories of all namespaces on this node. Each has its own bounds, so that a noisy namespace costs another
+ * nothing. All together have one bound, at the expense of the largest. Not thread-safe.
+ */
+public final class Histories {
+    /** The most events, and the most bytes, of a namespace, and the most bytes of all. */
+    public record Bounds(int eventsMax, long bytesMax, long totalBytesMax) {
+        public static final Bounds DEFAULT = of(HeapBudget.own());
+
+        static Bounds of(HeapBudget heap) {
+            return new Bounds(100_000, Math.min(32L << 20, heap.historyBytes()), heap.historyBytes());
+        }
+
+        public Bounds withEvents(int max) {
+            return new Bounds(max, bytesMax, totalBytesMax);
+        }
+    }
+
+    /** Of one namespace, what happened at one revision. */
+    record Dispatch(String namespace, Changes changes) {}
+
+    /** The most namespaces that are remembered after they were dropped. */
+    private static final int DROPPED_MAX = 1_000;
+
+    private final Bounds bounds;
+    private final Map<String, EventHistory> histories = new HashMap<>();
+    /** In the order in which they were dropped. */
+    private final Set<String> dropped = new LinkedHashSet<>();
+
+    private long bytes;
+    /** That of namespaces without a history. */
+    private long floor;
+
+    public Histories(Bounds bounds) {
+        this.bounds = bounds;
+    }
+
+    /** Forgets everything: nothing is known of what happened up to that revision. */
+    void restart(long revision) {
+        floor = revision;
+        histories.clear();
+        dropped.clear();
+        bytes = 0;
+    }
+
+    /** Adds what an entry brought about; returns it by revision and namespace, in order. */
+    public List<Dispatch> add(List<WatchEvent> events, List<Applied.Dropped> drops) {
+        List<Dispatch> added = byRevision(events);
+        drops.forEach(drop -> markDropped(added, drop));
+        for (Dispatch dispatch : added) {
+            EventHistory history = histories.computeIfAbsent(
+                    dispatch.namespace, n -> new EventHistory(floor, bounds.eventsMax, bounds.bytesMax));
+            bytes -= history.bytes();
+            history.add(dispatch.changes);
+            bytes += history.bytes();
+            if (dispatch.changes.dropped()) {
+                dropped.add(dispatch.namespace);
+            } else if (!dropped.isEmpty()) {
+                dropped.remove(dispatch.namespace);
+            }
+        }
+        if (bytes > bounds.totalBytesMax) {
+            shrinkLargest();
+        }
+        if (dropped.size() > DROPPED_MAX) {
+            forgetFirstDropped();
+        }
+        return added;
+    }
+
+    private static List<Dispatch> byRevision(List<WatchEvent> events) {
+        List<Dispatch> added = new ArrayList<>();
+        int from = 0;
+        while (from < events.size()) {
+            long revision = events.get(from).revision().value();
+            Map<String, List<EncodedEvent>> byNamespace = new LinkedHashMap<>();
+            for (; from < events.size() && events.get(from).revision().value() == revision; from++) {
+                WatchEvent event = events.get(from);
+                byNamespace
+                        .computeIfAbsent(event.namespace(), n -> new ArrayList<>(1))
+                        .add(EncodedEvent.of(event));
+            }
+            byNamespace.forEach(
+                    (namespace, group) -> added.add(new Dispatch(namespace, new Changes(revision, group, false))));
+        }
+        return added;
+    }
+
+    /** The drop comes with the events of its revision, or alone if there are none. */
+    private static void markDropped(List<Dispatch> added, Applied.Dropped drop) {
+        int at = 0;
+        while (at < added.size() && added.get(at).changes.revision() < drop.revision()) {
+            at++;
+        }
+        for (int i = at; i < added.size() && added.get(i).changes.revision() == drop.revision(); i++) {
+            if (added.get(i).namespace.equals(drop.namespace())) {
+                List<EncodedEvent> events = added.get(i).changes.events();
+                added.set(i, new Dispatch(drop.namespace(), new Changes(drop.revision(), events, true)));
+                return;
+            }
+        }
+        added.add(at, new Dispatch(drop.namespace(), new Changes(drop.revision(), List.of(), true)));
+    }
+
+    /** Frees a tenth, so that the largest need not be looked for again with every entry. */
+    private void shrinkLargest() {
+        long target = bounds.totalBytesMax - bounds.totalBytesMax / 10;
+        while (bytes > target) {
+            EventHistory largest = null;
+            for (EventHistory history : histories.values()) {
+                largest = largest == null || history.bytes() > largest.bytes() ? history : largest;
+            }
+            if (largest == null) {
+                return;
+            }
+            long before = largest.bytes();
+            boolean shrunk = largest.shrink();
+            bytes += largest.bytes() - before;
+            if (!shrunk) {
+                return;
+            }
+        }
+    }
+
+    private void forgetFirstDropped() {
+        String first = dropped.iterator().next();
+        dropped.remove(first);
+        EventHistory history = histories.remove(first);
+        if (history != null) {
+            bytes -= history.bytes();
+            while (history.shrink()) {
+                // until its floor is the last revision it had
+            }
+            floor = Math.max(floor, history.floor());
+        }
+    }
+
+    /** How much memory all take. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** The history of a namespace, or null if nothing has happened there. */
+    @Nullable
+    EventHistory of(String namespace) {
+        return histories.get(namespace);
+    }
+
+    /** The revision that a watch can continue after, at the earliest. */
+    public long floor(String namespace) {
+        EventHistory history = histories.get(namespace);
+        return history == null ? floor : history.floor();
+    }
+}

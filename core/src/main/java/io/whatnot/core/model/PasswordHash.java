@@ -1,0 +1,85 @@
+package io.whatnot.core.model;
+
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+
+/**
+ * What a password can be checked against, and not be found from: its hash by PBKDF2 with HMAC-SHA-512 (RFC 8018), and what it was made with.
+ * The number of rounds is the one that OWASP recommends; it costs whoever guesses some tenths of a second a guess.
+ *
+ * @param text {@code pbkdf2-sha512:ROUNDS:SALT:HASH}, the last two in Base64
+ */
+public record PasswordHash(String text) {
+    /** The longest password, in characters. */
+    public static final int PASSWORD_MAX = 256;
+
+    private static final int ROUNDS = 210_000;
+    private static final int ROUNDS_MAX = 1_000_000;
+    private static final int SALT_BYTES = 16;
+    private static final int HASH_BYTES = 32;
+    private static final Pattern FORM =
+            Pattern.compile("pbkdf2-sha512:([1-9][0-9]{0,7}):([A-Za-z0-9+/]{22}==):([A-Za-z0-9+/]{43}=)");
+
+    public PasswordHash {
+        Matcher form = FORM.matcher(text);
+        if (!form.matches() || Integer.parseInt(form.group(1)) > ROUNDS_MAX) {
+            throw new IllegalArgumentException("the hash of the password is not of the form"
+                    + " pbkdf2-sha512:ROUNDS:SALT:HASH, with at most " + ROUNDS_MAX + " rounds");
+        }
+    }
+
+    /**
+     * The hash of a new password, with a random salt. Takes some tenths of a second.
+     *
+     * @throws IllegalArgumentException if the password is empty or too long
+     */
+    public static PasswordHash of(char[] password) {
+        return of(password, ROUNDS);
+    }
+
+    /** The same with another number of rounds, for tests that make many. */
+    static PasswordHash of(char[] password, int rounds) {
+        Rules.between("length of the password", password.length, 1, PASSWORD_MAX);
+        byte[] salt = new byte[SALT_BYTES];
+        new SecureRandom().nextBytes(salt);
+        Base64.Encoder base64 = Base64.getEncoder();
+        return new PasswordHash("pbkdf2-sha512:" + rounds + ":" + base64.encodeToString(salt) + ":"
+                + base64.encodeToString(hash(password, salt, rounds)));
+    }
+
+    /** Whether that is the password. Takes as long for a wrong one as for the right one. */
+    public boolean matches(char[] password) {
+        Matcher form = FORM.matcher(text);
+        if (!form.matches()) {
+            throw new AssertionError("checked when it was made");
+        }
+        Base64.Decoder base64 = Base64.getDecoder();
+        byte[] hash = hash(password, base64.decode(form.group(2)), Integer.parseInt(form.group(1)));
+        return MessageDigest.isEqual(hash, base64.decode(form.group(3)));
+    }
+
+    private static byte[] hash(char[] password, byte[] salt, int rounds) {
+        PBEKeySpec spec = new PBEKeySpec(password, salt, rounds, HASH_BYTES * 8);
+        try {
+            return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA512")
+                    .generateSecret(spec)
+                    .getEncoded();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this JDK has no PBKDF2WithHmacSHA512, which every JDK is to have", e);
+        } finally {
+            spec.clearPassword();
+        }
+    }
+
+    /** Hides the hash: who has it can try out passwords. */
+    @Override
+    public String toString() {
+        return "***";
+    }
+}

@@ -1,0 +1,36 @@
+package io.whatnot.core.model;
+
+import java.security.SecureRandom;
+import java.util.Base64;
+
+/**
+ * What the nodes sign their tokens with. Never shown.
+ *
+ * @param base64 32 random bytes in Base64
+ */
+public record TokenKey(String base64) {
+    private static final int BYTES = 32;
+
+    public TokenKey {
+        if (Base64.getDecoder().decode(base64).length != BYTES) {
+            throw new IllegalArgumentException("the key for tokens does not have " + BYTES + " bytes");
+        }
+    }
+
+    /** A new one. */
+    public static TokenKey random() {
+        byte[] key = new byte[BYTES];
+        new SecureRandom().nextBytes(key);
+        return new TokenKey(Base64.getEncoder().encodeToString(key));
+    }
+
+    /** The key itself. */
+    public byte[] bytes() {
+        return Base64.getDecoder().decode(base64);
+    }
+
+    @Override
+    public String toString() {
+        return "***";
+    }
+}

@@ -1,0 +1,49 @@
+package io.whatnot.core.model;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A person or a program that the cluster knows by name, whichever way it shows who it is: by a certificate, a token or a password.
+ *
+ * @param name the name; that in the subject of the certificate (its common name) or of the token
+ * @param roles the names of its roles, in their order
+ * @param password what its password is checked against; null if it has none
+ */
+public record User(
+        String name, List<String> roles, @Nullable PasswordHash password) {
+    /** The longest name of a user, in characters. */
+    public static final int NAME_MAX = 128;
+    /** The most roles of a user. */
+    public static final int ROLES_MAX = 20;
+
+    public User {
+        checkName(name);
+        roles = roles.stream().sorted().distinct().toList();
+        Rules.between("number of roles", roles.size(), 0, ROLES_MAX);
+    }
+
+    /** Controls, soft hyphens, and marks that have no width or change the direction. Listed here, for JDKs differ in what they know. */
+    private static boolean isInvisible(int character) {
+        return character < 0x20
+                || (character >= 0x7f && character < 0xa0)
+                || character == 0xad
+                || (character >= 0x200b && character <= 0x200f)
+                || (character >= 0x2028 && character <= 0x202e)
+                || (character >= 0x2060 && character <= 0x206f)
+                || character == 0xfeff;
+    }
+
+    /** A user's name. */
+    static void checkName(String name) {
+        Rules.text("name of the user", name, NAME_MAX);
+        if (!name.equals(name.strip()) || name.chars().anyMatch(User::isInvisible)) {
+            throw new IllegalArgumentException(
+                    "the name of the user begins or ends with a space, or has a character that nobody sees, and so looks like"
+                            + " another; leave these out");
+        }
+        if (name.isBlank()) {
+            throw new IllegalArgumentException("the name of the user is empty; give one");
+        }
+    }
+}

@@ -1,0 +1,253 @@
+package io.whatnot.core.state;
+
+import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.AccessCommand;
+import io.whatnot.core.model.Actor;
+import io.whatnot.core.model.AdminCommand;
+import io.whatnot.core.model.Command;
+import io.whatnot.core.model.ElementCommand;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.LeaseCommand;
+import io.whatnot.core.model.NamespaceCommand;
+import io.whatnot.core.model.PoolCommand;
+import io.whatnot.core.model.PruneCommand;
+import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.model.Right;
+import io.whatnot.core.model.Scope;
+import io.whatnot.core.model.Target;
+import io.whatnot.core.model.Transaction.Compare;
+import io.whatnot.core.state.access.Rights;
+import io.whatnot.core.state.access.Rights.Rule;
+import io.whatnot.core.state.lock.Lease;
+import io.whatnot.core.state.lock.WaitingRequest;
+import io.whatnot.core.state.session.Session;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which right each command needs, and where. Asked when a command is carried out, so that a change of rights holds for exactly what comes
+ * after it in the log.
+ */
+public final class AccessRules {
+    private AccessRules() {}
+
+    /** Refuses a command that the session's user may not do; null if it may. Notes the role that allows it, for events to name. */
+    static @Nullable Refused refuse(State state, long session, Command command) {
+        return state.access.isOn() ? new Check(state, state.sessions.require(session)).refuse(command) : null;
+    }
+
+    /** Refuses a compare of a transaction: it reads the element. */
+    static @Nullable Refused refuseCompare(State state, long session, String namespace, Compare compare) {
+        AbsolutePath path = compare.path();
+        return state.access.isOn() && path != null
+                ? new Check(state, state.sessions.require(session)).need(Right.READ, namespace, path, false)
+                : null;
+    }
+
+    /** Refuses to read an element in a transaction. */
+    static @Nullable Refused refuseRead(State state, long session, String namespace, AbsolutePath path) {
+        return state.access.isOn()
+                ? new Check(state, state.sessions.require(session)).need(Right.READ, namespace, path, false)
+                : null;
+    }
+
+    /** Whether a user may hold or wait for something. */
+    static boolean mayHold(Rights rights, String namespace, List<Target> targets) {
+        for (Target target : targets) {
+            boolean allowed = target.isClaim()
+                    ? rights.allows(Right.CLAIM, namespace, target.path())
+                    : target.scope() == Scope.PREFIX
+                            ? rights.allowsAllBelow(Right.LOCK, namespace, target.path())
+                            : rights.allows(Right.LOCK, namespace, target.path());
+            if (!allowed) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Refuses what is not carried out by the state machine, and only administrators may do; null if the session's user is one. */
+    public static @Nullable Refused refuseUnlessAdministrator(State state, long id) {
+        if (!state.access.isOn()) {
+            return null;
+        }
+        Session session = state.sessions.get(id);
+        if (session == null) {
+            return SessionRules.noSession(id);
+        }
+        return state.access.rights(session.actor().user()).isAdministrator() ? null : noAdministrator(session.actor());
+    }
+
+    private static Refused noAdministrator(Actor actor) {
+        return new Refused(
+                ErrorCode.PERMISSION_DENIED,
+                "only an administrator may do that, whose roles allow admin at / in all namespaces; " + actor
+                        + " is none");
+    }
+
+    /** Refuses a session to a user that the cluster does not know. */
+    static @Nullable Refused refuseSession(State state, String user) {
+        if (!state.access.isOn() || state.access.account(user) != null) {
+            return null;
+        }
+        return user.isEmpty()
+                ? new Refused(
+                        ErrorCode.UNAUTHENTICATED,
+                        "this cluster has access control, and the client has not shown who it is: give it a certificate,"
+                                + " a token, or a name and a password")
+                : new Refused(
+                        ErrorCode.PERMISSION_DENIED,
+                        "this cluster does not know the user " + user
+                                + "; an administrator can give it a role: whatnot grant " + user + " ROLE");
+    }
+
+    /** One session's user, and one command. */
+    private static final class Check {
+        private final State state;
+        private final Session session;
+        private final Rights rights;
+
+        Check(State state, Session session) {
+            this.state = state;
+            this.session = session;
+            this.rights = state.access.rights(session.actor().user());
+        }
+
+        @Nullable
+        Refused refuse(Command command) {
+            if (command instanceof LeaseCommand.Acquire acquire) {
+                return hold(acquire.namespace(), acquire.targets());
+            }
+            if (command instanceof ElementCommand element) {
+                boolean deletes = element instanceof ElementCommand.Delete;
+                boolean below = element instanceof ElementCommand.Delete delete && delete.recursive();
+                return need(deletes ? Right.DELETE : Right.WRITE, element.namespace(), element.path(), below);
+            }
+            if (command instanceof PoolCommand pool) {
+                return refusePool(pool);
+            }
+            if (command instanceof PruneCommand prune) {
+                return prune instanceof PruneCommand.Touch
+                        ? need(Right.WRITE, prune.namespace(), prune.path(), false)
+                        : need(Right.DELETE, prune.namespace(), prune.path(), true);
+            }
+            if (command instanceof NamespaceCommand.Create create) {
+                return need(Right.WRITE, create.namespace(), AbsolutePath.ROOT, false);
+            }
+            if (command instanceof NamespaceCommand.Drop drop) {
+                return need(Right.DELETE, drop.namespace(), AbsolutePath.ROOT, true);
+            }
+            if (command instanceof AdminCommand admin) {
+                return refuseAdmin(admin);
+            }
+            if (command instanceof AccessCommand) {
+                // One's own password, too: else whoever has stolen a token could make himself a password.
+                return needAdministrator();
+            }
+            return null; // it is about the session itself and what it holds, or a transaction, whose operations are
+            // looked at one by one
+        }
+
+        private @Nullable Refused hold(String namespace, List<Target> targets) {
+            for (Target target : targets) {
+                Refused refused = need(
+                        target.isClaim() ? Right.CLAIM : Right.LOCK,
+                        namespace,
+                        target.path(),
+                        target.scope() == Scope.PREFIX);
+                if (refused != null) {
+                    return refused;
+                }
+            }
+            return null;
+        }
+
+        private @Nullable Refused refusePool(PoolCommand pool) {
+            boolean purges = pool instanceof PoolCommand.Create create && create.purge();
+            boolean below = pool instanceof PoolCommand.Create create && create.prefix();
+            Refused refused =
+                    pool instanceof PoolCommand.Remove ? null : need(Right.WRITE, pool.namespace(), pool.path(), below);
+            boolean ends = purges || pool instanceof PoolCommand.Remove;
+            return refused == null && ends ? need(Right.DELETE, pool.namespace(), pool.path(), below) : refused;
+        }
+
+        private @Nullable Refused refuseAdmin(AdminCommand admin) {
+            if (admin instanceof AdminCommand.DropNamespace drop) {
+                return need(Right.ADMIN, drop.namespace(), AbsolutePath.ROOT, true);
+            }
+            if (admin instanceof AdminCommand.SwitchDeadlockBreak change) {
+                return need(Right.ADMIN, change.namespace(), AbsolutePath.ROOT, true);
+            }
+            if (admin instanceof AdminCommand.Revoke revoke) {
+                Lease lease = state.locks.lease(revoke.lease());
+                WaitingRequest waiting = state.locks.waiting(revoke.lease());
+                if (lease != null) {
+                    return needAll(lease.namespace(), lease.targets());
+                }
+                if (waiting != null) {
+                    return needAll(waiting.namespace(), waiting.targets());
+                }
+            }
+            return needAdministrator();
+        }
+
+        private @Nullable Refused needAll(String namespace, List<Target> targets) {
+            for (Target target : targets) {
+                Refused refused = need(Right.ADMIN, namespace, target.path(), target.scope() == Scope.PREFIX);
+                if (refused != null) {
+                    return refused;
+                }
+            }
+            return null;
+        }
+
+        private @Nullable Refused needAdministrator() {
+            if (rights.isAdministrator()) {
+                return need(Right.ADMIN, "", AbsolutePath.ROOT, false);
+            }
+            return noAdministrator(session.actor());
+        }
+
+        @Nullable
+        Refused need(Right right, String namespace, AbsolutePath path, boolean below) {
+            Rule deciding = rights.deciding(right, namespace, path);
+            Refused refused =
+                    AccessRules.refuse(rights, session.actor().user(), right, namespace, path, below, deciding);
+            if (deciding == null || refused != null) {
+                return refused;
+            }
+            if (!deciding.role().equals(session.actor().role())) {
+                state.sessions.actAs(session.id(), deciding.role());
+            }
+            return null;
+        }
+    }
+
+    /**
+     * Refuses a right at a path, and below it if that is asked for; null if the user has it.
+     *
+     * @param deciding the rule that decides at the path
+     */
+    static @Nullable Refused refuse(
+            Rights rights,
+            String user,
+            Right right,
+            String namespace,
+            AbsolutePath path,
+            boolean below,
+            @Nullable Rule deciding) {
+        boolean allowed = deciding != null && deciding.permission().allowed();
+        Rule denying = allowed && below ? rights.denyingBelow(right, namespace, path) : allowed ? null : deciding;
+        if (allowed && denying == null) {
+            return null;
+        }
+        String what = right + " at " + path + (below ? " and all below it" : "") + " in namespace " + namespace;
+        return new Refused(
+                ErrorCode.PERMISSION_DENIED,
+                "user " + user + " may not " + what + ": "
+                        + (denying == null
+                                ? "no role of this user allows it"
+                                : "role " + denying.role() + " has the permission \"" + denying.permission() + "\"")
+                        + "; ask an administrator of the cluster");
+    }
+}

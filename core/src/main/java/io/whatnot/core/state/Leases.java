@@ -1,0 +1,325 @@
+package io.whatnot.core.state;
+
+import io.whatnot.core.model.Actor;
+import io.whatnot.core.model.Cause;
+import io.whatnot.core.model.Change;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.LeaseCommand;
+import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Result.Detail;
+import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.model.Target;
+import io.whatnot.core.model.Token;
+import io.whatnot.core.state.lock.Deadlocks;
+import io.whatnot.core.state.lock.Grants;
+import io.whatnot.core.state.lock.Lease;
+import io.whatnot.core.state.lock.Locks;
+import io.whatnot.core.state.lock.Owner;
+import io.whatnot.core.state.lock.WaitingRequest;
+import io.whatnot.core.state.session.Session;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What happens to leases and to the requests that wait for one: how they are granted, renewed and ended, and what that means for
+ * sessions, deadlines and watchers.
+ */
+final class Leases {
+    private Leases() {}
+
+    /**
+     * Whether the command is kept under its own sequence as a lease or a waiting request, rather than its answer among
+     * the session's answers.
+     */
+    static boolean isKeptAsLease(Result answer) {
+        return answer instanceof Result.Granted || answer instanceof Result.Queued;
+    }
+
+    /** What an acquire that was answered before is answered again: the lease as it is now, or its place in line now. */
+    static @Nullable Result answerTo(State state, LeaseId id) {
+        Lease lease = state.locks.lease(id);
+        if (lease != null) {
+            // Nobody who does not hold it already is told so while somebody else may have got it, and that be
+            // forgotten.
+            return RecoveryRules.isUsable(state, id) ? granted(lease) : state.recoveringRefusal();
+        }
+        WaitingRequest waiting = state.locks.waiting(id);
+        return waiting == null ? null : queued(state, waiting);
+    }
+
+    /**
+     * Cuts all deadlocks among those who wait: of each the youngest request fails. There are none but where one came about
+     * otherwise than by a request that would wait: by a lease that is reclaimed for an owner who waits, or before the cluster
+     * was at the level that knows them; or stood because they were not to be cut.
+     *
+     * <p>Those fail who would have been refused, had all who wait come one after the other as they did. Below the level that
+     * lets deadlocks stand it goes from the youngest on, which may fail more.
+     */
+    static void cutDeadlocks(Step step) {
+        State state = step.state;
+        if (state.level() < FeatureLevel.DEADLOCK_BREAK) {
+            return;
+        }
+        if (state.level() >= FeatureLevel.NAMESPACE_SETTINGS) {
+            Deadlocks deadlocks = state.locks.deadlocks();
+            for (List<Locks.Wait> next = deadlocks.next(); !next.isEmpty(); next = deadlocks.next()) {
+                cut(step, next);
+            }
+            return;
+        }
+        for (List<Locks.Wait> deadlock = state.locks.youngestDeadlock();
+                !deadlock.isEmpty();
+                deadlock = state.locks.youngestDeadlock()) {
+            cut(step, deadlock);
+        }
+    }
+
+    private static void cut(Step step, List<Locks.Wait> deadlock) {
+        State state = step.state;
+        WaitingRequest youngest = deadlock.get(0).request();
+        grantAfter(step, fail(step, youngest, refuseDeadlock(state, youngest, deadlock)));
+    }
+
+    static Refused refuseDeadlock(State state, WaitingRequest request, List<Locks.Wait> deadlock) {
+        List<Detail.Wait> shown = deadlock.stream()
+                .limit(Views.BLOCKERS_SHOWN)
+                .map(wait -> Views.wait(state, wait))
+                .toList();
+        String words = shown.stream()
+                .map(wait -> wait.request().holder() + " wants "
+                        + wait.request().target() + " and waits for "
+                        + wait.held().holder() + ", who holds " + wait.held().target())
+                .collect(Collectors.joining("; "));
+        return new Refused(
+                ErrorCode.DEADLOCK,
+                "waiting for " + request.targets() + " closes a cycle of " + deadlock.size()
+                        + " who wait for each other: " + words,
+                new Detail.Deadlock(deadlock.size(), shown));
+    }
+
+    /** Refuses so many targets more for a session that has as much as it may have. */
+    static @Nullable Refused refuseToHoldMore(State state, long id, int targets) {
+        Session session = state.sessions.require(id);
+        if (session.owned() + session.ends().size() + targets > state.settings.ownedMax()) {
+            return new Refused(
+                    ErrorCode.RESOURCE_EXHAUSTED,
+                    "session " + session.id() + " owns " + session.owned()
+                            + " locked, awaited and ephemeral things and has been told of "
+                            + session.ends().size()
+                            + " ends it did not acknowledge; a session may have " + state.settings.ownedMax()
+                            + " in all");
+        }
+        return state.refuseGrowth();
+    }
+
+    /** Moves the deadline of a lease to that ttl from now; 0: it has none. */
+    static Lease renewed(State state, Lease lease, long ttlMillis) {
+        if (ttlMillis == 0) {
+            return lease;
+        }
+        Lease renewed = lease.renewed(ttlMillis, state.timeMillis + ttlMillis);
+        state.removeDeadline(deadlineOf(lease));
+        state.addDeadline(deadlineOf(renewed));
+        state.locks.grant(renewed);
+        state.noteTtl(ttlMillis);
+        return renewed;
+    }
+
+    /** Grants a request that may be: whatever it took while it waited is given back or becomes the lease's. */
+    static Result grant(Step step, WaitingRequest request) {
+        State state = step.state;
+        // An owner of its own asks once, so it holds nothing yet.
+        long token = request.owner().label().isEmpty()
+                ? 0
+                : state.locks.coveringToken(request.namespace(), request.targets(), request.owner());
+        Lease lease = new Lease(
+                request.id(),
+                request.namespace(),
+                request.targets(),
+                request.owner(),
+                token != 0 ? token : step.revision(),
+                request.ttlMillis(),
+                request.ttlMillis() == 0 ? 0 : step.now() + request.ttlMillis(),
+                step.now(),
+                request.label());
+        state.locks.grant(lease);
+        if (lease.ttlMillis() != 0) {
+            state.addDeadline(deadlineOf(lease));
+        }
+        step.lock(lease, Change.LOCKED, Cause.REQUEST, actor(state, request.id().session()));
+        return granted(lease);
+    }
+
+    /** Grants a lease that was forgotten, as it was. */
+    static Lease regrant(Step step, LeaseId id, LeaseCommand.Acquire asked, Owner owner, long token) {
+        State state = step.state;
+        Lease lease = new Lease(
+                id,
+                asked.namespace(),
+                asked.targets(),
+                owner,
+                token,
+                asked.ttlMillis(),
+                asked.ttlMillis() == 0 ? 0 : step.now() + asked.ttlMillis(),
+                step.now(),
+                asked.label());
+        state.locks.grant(lease);
+        state.sessions.own(id, asked.targets().size());
+        if (lease.ttlMillis() != 0) {
+            state.addDeadline(deadlineOf(lease));
+            state.noteTtl(lease.ttlMillis());
+        }
+        step.lock(lease, Change.LOCKED, Cause.REQUEST, actor(state, id.session()));
+        if (state.locks.isWaiting(owner)) {
+            cutDeadlocks(step);
+        }
+        return lease;
+    }
+
+    /** Grants to those in line, by arrival; while recovering to nobody. */
+    static void grantAll(Step step, Grants grants) {
+        if (step.state.isRecovering()) {
+            return;
+        }
+        for (WaitingRequest next = grants.next(); next != null; next = grants.next()) {
+            step.state.locks.withdraw(next);
+            step.state.removeDeadline(deadlineOf(next));
+            step.push(next.id(), grant(step, next));
+            step.waited(next.sinceMillis());
+        }
+    }
+
+    /** Grants to those in line what became free. */
+    static void grantAfter(Step step, List<Grants.Freed> freed) {
+        if (step.state.locks.waitingCount() > 0) {
+            grantAll(step, step.state.locks.grantsAfter(freed));
+        }
+    }
+
+    /** Ends leases, tells holders that did not ask for it, and grants to those in line what became free. */
+    static void endLeases(Step step, List<Lease> leases, Cause cause) {
+        List<Grants.Freed> freed = new ArrayList<>();
+        for (Lease lease : leases) {
+            freed.addAll(endLease(step, lease, cause));
+            if (cause != Cause.REQUEST) {
+                tellLost(step, lease, cause);
+            }
+        }
+        grantAfter(step, freed);
+    }
+
+    /** Ends a lease; tells what became free. Its holder is another's affair. */
+    static List<Grants.Freed> endLease(Step step, Lease lease, Cause cause) {
+        State state = step.state;
+        Actor actor = actor(state, lease.id().session());
+        boolean elsewhere = state.locks.isWaiting(lease.owner());
+        state.locks.end(lease);
+        RecoveryRules.ended(state, lease.id(), cause);
+        if (lease.ttlMillis() != 0) {
+            state.removeDeadline(deadlineOf(lease));
+        }
+        state.sessions.disown(lease.id(), lease.targets().size());
+        step.lock(lease, Change.UNLOCKED, cause, actor);
+        step.held(lease.sinceMillis());
+        return freed(state, lease.namespace(), lease.targets(), elsewhere);
+    }
+
+    /** Tells a holder that its lease has ended, and again whenever it asks, until it knows. */
+    static void tellLost(Step step, Lease lease, Cause cause) {
+        Refused lost = new Refused(
+                ErrorCode.LEASE_LOST,
+                "lease " + lease.id() + " on " + lease.targets() + " ended: " + cause,
+                new Detail.Ended(cause));
+        step.state.sessions.noteEnd(lease.id().session(), lease.id().sequence(), lost);
+        step.push(lease.id(), lost);
+    }
+
+    /** Takes a request out of line; tells what is waited for no more. */
+    static List<Grants.Freed> withdraw(State state, WaitingRequest waiting) {
+        boolean elsewhere = state.locks.isWaitedFor(waiting);
+        state.locks.withdraw(waiting);
+        state.removeDeadline(deadlineOf(waiting));
+        state.noteActivity(waiting.namespace(), waiting.targets());
+        state.sessions.disown(waiting.id(), waiting.targets().size());
+        return freed(state, waiting.namespace(), waiting.targets(), elsewhere);
+    }
+
+    /** Takes a request out of line and tells its client why. */
+    static List<Grants.Freed> fail(Step step, WaitingRequest waiting, Refused why) {
+        List<Grants.Freed> freed = withdraw(step.state, waiting);
+        step.state.sessions.noteEnd(waiting.id().session(), waiting.id().sequence(), why);
+        step.push(waiting.id(), why);
+        return freed;
+    }
+
+    /** A request has waited as long as it would. */
+    static void timeOut(Step step, LeaseId id) {
+        WaitingRequest waiting = step.state.locks.waiting(id);
+        if (waiting == null) {
+            throw new IllegalStateException("request " + id + " has a deadline but does not wait");
+        }
+        Refused timeout = new Refused(
+                ErrorCode.LOCK_TIMEOUT,
+                waiting.targets() + " was not granted within " + (step.now() - waiting.sinceMillis()) + " ms",
+                blocked(step.state, waiting));
+        grantAfter(step, fail(step, waiting, timeout));
+    }
+
+    /** A lease has run out. */
+    static void expire(Step step, LeaseId id) {
+        Lease lease = step.state.locks.lease(id);
+        if (lease == null) {
+            throw new IllegalStateException("lease " + id + " has a deadline but is not held");
+        }
+        endLeases(step, List.of(lease), Cause.EXPIRED);
+    }
+
+    private static List<Grants.Freed> freed(State state, String namespace, List<Target> targets, boolean elsewhere) {
+        if (state.locks.waitingCount() == 0) {
+            return List.of(); // it matters to nobody
+        }
+        List<Grants.Freed> freed = new ArrayList<>(targets.size());
+        for (Target target : targets) {
+            freed.add(new Grants.Freed(namespace, target, elsewhere));
+        }
+        return freed;
+    }
+
+    private static Result granted(Lease lease) {
+        return new Result.Granted(
+                lease.id(),
+                new Token(lease.token()),
+                lease.deadlineMillis(),
+                lease.targets().get(0).pool());
+    }
+
+    static Result queued(State state, WaitingRequest waiting) {
+        return new Result.Queued(
+                waiting.id(),
+                state.locks.trace().position(waiting),
+                Views.blockers(state, waiting, Views.BLOCKERS_SHOWN));
+    }
+
+    static Detail.Blocked blocked(State state, WaitingRequest request) {
+        return new Detail.Blocked(
+                state.locks.trace().position(request), Views.blockers(state, request, Views.BLOCKERS_SHOWN));
+    }
+
+    private static Actor actor(State state, long session) {
+        return state.sessions.require(session).actor();
+    }
+
+    static Deadline deadlineOf(Lease lease) {
+        return Deadline.ofLease(
+                lease.deadlineMillis(), lease.id().session(), lease.id().sequence());
+    }
+
+    static Deadline deadlineOf(WaitingRequest waiting) {
+        return Deadline.ofWait(
+                waiting.deadlineMillis(), waiting.id().session(), waiting.id().sequence());
+    }
+}

@@ -1,0 +1,80 @@
+package io.whatnot.core.state;
+
+import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.Mode;
+import io.whatnot.core.model.Request;
+import io.whatnot.core.model.Result.Detail;
+import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.model.Scope;
+import io.whatnot.core.model.Target;
+import io.whatnot.core.state.lock.Lease;
+import io.whatnot.core.state.lock.Owner;
+import io.whatnot.core.state.lock.WaitingRequest;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Protects elements from changes that the locks of others forbid. */
+final class LockGuard {
+    private LockGuard() {}
+
+    /**
+     * Refuses a change of elements that somebody else's lock, or the end of the lease it names, forbids. The change is
+     * taken as an EXCLUSIVE request on all targets that has to be granted for an instant; the first is what it is about.
+     */
+    static @Nullable Refused refuseMutation(
+            State state, Request request, String namespace, long leaseSequence, List<Target> targets) {
+        Owner owner = Owner.of(request);
+        if (leaseSequence != 0) {
+            LeaseId id = new LeaseId(request.session(), leaseSequence);
+            Lease lease = state.locks.lease(id);
+            if (lease == null) {
+                return new Refused(
+                        ErrorCode.STALE_TOKEN, "the change names lease " + id + ", which is not held any more");
+            }
+            if (!coversPath(lease, namespace, targets.get(0))) {
+                return new Refused(
+                        ErrorCode.STALE_TOKEN,
+                        "the change of " + targets.get(0) + " names lease " + id + ", which covers " + lease.targets());
+            }
+            owner = lease.owner();
+        }
+        if (!state.locks.isHeldAgainst(namespace, targets, owner)) {
+            return null;
+        }
+        WaitingRequest asked = new WaitingRequest(
+                0, new LeaseId(request.session(), request.sequence()), namespace, targets, owner, 0, 0, 0, "");
+        Detail.Blocked blocked = new Detail.Blocked(0, Views.blockers(state, asked, Views.BLOCKERS_SHOWN));
+        return new Refused(
+                ErrorCode.LOCKED,
+                targets.get(0).path() + " is locked"
+                        + blocked.blockers().stream()
+                                .findFirst()
+                                .map(by -> ": " + by.holder() + " has held " + by.target() + " for "
+                                        + (state.timeMillis - by.sinceMillis()) / 1_000 + " s"
+                                        + (by.label().isEmpty() ? "" : ", labelled \"" + by.label() + "\""))
+                                .orElse(""),
+                blocked);
+    }
+
+    private static boolean coversPath(Lease lease, String namespace, Target target) {
+        return lease.covers(namespace, target.shared());
+    }
+
+    static List<Target> elementTargets(AbsolutePath path, List<AbsolutePath> alsoCreated) {
+        Target itself = new Target(path, Scope.ELEMENT, Mode.EXCLUSIVE);
+        if (alsoCreated.isEmpty()) {
+            return List.of(itself);
+        }
+        List<Target> targets = new ArrayList<>(alsoCreated.size() + 1);
+        targets.add(itself);
+        for (AbsolutePath created : alsoCreated) {
+            if (!created.equals(path)) {
+                targets.add(new Target(created, Scope.ELEMENT, Mode.EXCLUSIVE));
+            }
+        }
+        return targets;
+    }
+}

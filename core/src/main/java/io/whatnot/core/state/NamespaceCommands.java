@@ -1,0 +1,75 @@
+package io.whatnot.core.state;
+
+import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Cause;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.NamespaceCommand;
+import io.whatnot.core.model.Request;
+import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Result.Detail;
+import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.model.Revision;
+import io.whatnot.core.state.lock.Lease;
+import io.whatnot.core.state.lock.LockTrace;
+import java.util.List;
+
+/** Makes namespaces, and drops those in which nobody else holds a lock. */
+final class NamespaceCommands {
+    private NamespaceCommands() {}
+
+    static Result execute(Step step, Request request, NamespaceCommand command) {
+        if (step.state.isRecovering()) {
+            return step.state.recoveringRefusal();
+        }
+        if (command instanceof NamespaceCommand.Create create) {
+            return create(step, create);
+        }
+        if (command instanceof NamespaceCommand.Drop drop) {
+            return dropAsked(step, request, drop);
+        }
+        throw new AssertionError(command);
+    }
+
+    private static Result create(Step step, NamespaceCommand.Create create) {
+        if (step.state.elements.hasNamespace(create.namespace())) {
+            return new Refused(ErrorCode.NAMESPACE_EXISTS, "namespace " + create.namespace() + " exists already");
+        }
+        Refused refused = Namespaces.refuseOneMore(step.state, create.namespace());
+        if (refused != null) {
+            return refused;
+        }
+        refused = step.state.refuseGrowth();
+        if (refused != null) {
+            return refused;
+        }
+        Namespaces.createIfMissing(step, create.namespace());
+        return new Result.Done(new Revision(step.revision()));
+    }
+
+    private static Result dropAsked(Step step, Request request, NamespaceCommand.Drop drop) {
+        State state = step.state;
+        String namespace = drop.namespace();
+        if (!state.elements.hasNamespace(namespace)) {
+            return Namespaces.noSuch(namespace);
+        }
+        Lease anothers =
+                state.locks.leaseOfAnother(namespace, request.session()).orElse(null);
+        if (anothers != null) {
+            return new Refused(
+                    ErrorCode.LOCKED,
+                    "namespace " + namespace + " can't be dropped: "
+                            + Views.actor(state, anothers.id().session()) + " holds " + anothers.targets() + " in it",
+                    new Detail.Blocked(
+                            0,
+                            List.of(Views.blocker(
+                                    state,
+                                    new LockTrace.Obstacle(
+                                            anothers, null, anothers.targets().get(0))))));
+        }
+        Refused refused = Registrations.refuseManyEvents(state, namespace, AbsolutePath.ROOT);
+        if (refused != null) {
+            return refused;
+        }
+        return Endings.dropNamespace(step, request, namespace, Cause.REQUEST);
+    }
+}

@@ -1,0 +1,293 @@
+package io.whatnot.core.state;
+
+import io.whatnot.core.model.Actor;
+import io.whatnot.core.model.Cause;
+import io.whatnot.core.model.ClusterCommand;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.LeaseCommand;
+import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.Request;
+import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Result.Detail;
+import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.SessionCommand;
+import io.whatnot.core.state.lock.Lease;
+import io.whatnot.core.state.lock.Owner;
+import io.whatnot.core.state.lock.Pools;
+import io.whatnot.core.state.lock.WaitingRequest;
+import io.whatnot.core.state.map.OrderedMap;
+import io.whatnot.core.state.session.Session;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a cluster does that has re-formed after a majority of its voters had lost their memory: a new epoch begins, and
+ * until every lease that may have been forgotten has run out, nothing is granted and nothing changed, but to those who
+ * reclaim what they hold, and by them under it. So locks exclude, and their tokens grow, over a loss of all memory.
+ */
+final class RecoveryCommands {
+    /** The most voters of which it is remembered that they lost their memory. */
+    static final int REJOINED_MAX = 64;
+
+    private static final Logger LOG = LoggerFactory.getLogger(RecoveryCommands.class);
+
+    private RecoveryCommands() {}
+
+    static Result execute(Step step, ClusterCommand command) {
+        if (command instanceof ClusterCommand.Epoch epoch) {
+            return begin(step, epoch);
+        }
+        if (command instanceof ClusterCommand.Rejoined rejoined) {
+            return rejoined(step.state, rejoined);
+        }
+        throw new AssertionError(command);
+    }
+
+    private static Result begin(Step step, ClusterCommand.Epoch command) {
+        State state = step.state;
+        long epoch = command.term();
+        if (epoch > Revision.EPOCH_MAX) {
+            LOG.error(
+                    "epoch {} can't begin: revisions end with epoch {}; this cluster takes no requests any more, export"
+                            + " it and found another",
+                    epoch,
+                    Revision.EPOCH_MAX);
+            return new Refused(
+                    ErrorCode.RESOURCE_EXHAUSTED,
+                    "epoch " + epoch + " can't begin: the last that has revisions is " + Revision.EPOCH_MAX);
+        }
+        if (epoch == state.epoch) {
+            return new Result.Done(new Revision(Revision.startOf(epoch)));
+        }
+        if (epoch < state.epoch || Revision.startOf(epoch) <= state.revision) {
+            LOG.error("epoch {} can't begin: it is epoch {} already", epoch, Revision.epochOf(state.revision));
+            return new Refused(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "epoch " + epoch + " can't begin: it is epoch " + Revision.epochOf(state.revision) + " already");
+        }
+        if (state.isRecovering()) {
+            state.removeDeadline(Deadline.ofRecovery(state.recoveringUntilMillis));
+        }
+        state.epoch = epoch;
+        state.revision = Revision.startOf(epoch);
+        state.noteTtl(command.longestTtlMillis());
+        state.reclaimed = OrderedMap.empty();
+        // One more than nothing: so that it is over by a deadline, whatever else there is, and never while it begins.
+        state.recoveringUntilMillis = step.now() + Math.max(1, state.longestTtlMillis);
+        state.addDeadline(Deadline.ofRecovery(state.recoveringUntilMillis));
+        keepSessionsAlive(state);
+        return new Result.Done(new Revision(state.revision));
+    }
+
+    /** Heartbeats may be among what was forgotten: each session gets the time it had at most, to be reclaimed. */
+    private static void keepSessionsAlive(State state) {
+        List<Session> sessions = new ArrayList<>();
+        state.sessions.all().forEach(session -> sessions.add(session.value()));
+        sessions.forEach(session -> SessionRules.keepAlive(state, session));
+    }
+
+    /** Everything that may have been forgotten has run out: all is granted that can be, by arrival. */
+    static void end(Step step) {
+        RecoveryRules.giveUp(step.state);
+        Leases.grantAll(step, step.state.locks.grantsToAll());
+    }
+
+    static Result reclaim(Step step, SessionCommand.Reclaim reclaim) {
+        State state = step.state;
+        Session known = state.sessions.get(reclaim.session());
+        if (known != null && !known.secret().equals(reclaim.secret())) {
+            return new Refused(ErrorCode.UNAUTHENTICATED, "that is not the secret of session " + reclaim.session());
+        }
+        if (known == null && !state.mayBeReclaimed(reclaim.session())) {
+            return SessionRules.noSession(reclaim.session());
+        }
+        Refused unknown = AccessRules.refuseSession(state, reclaim.user());
+        if (unknown != null) {
+            return unknown;
+        }
+        if (known != null && !known.actor().user().equals(reclaim.user())) {
+            return SessionRules.anothersSession(known.id());
+        }
+        if (state.isRecovering() && reclaim.epoch() != state.epoch) {
+            return state.recoveringRefusal();
+        }
+        if (known == null) {
+            Refused refused = remake(state, reclaim);
+            if (refused != null) {
+                return refused;
+            }
+        }
+        List<Result.ReclaimedLease> leases = new ArrayList<>();
+        for (SessionCommand.Held held : reclaim.held()) {
+            leases.add(reclaim(step, new LeaseId(reclaim.session(), held.sequence()), held));
+        }
+        if (state.isRecovering()) {
+            state.sessions.acknowledge(
+                    new Request(reclaim.session(), 0, reclaim.mark(), List.of(), "", new SessionCommand.Heartbeat()));
+            LeaseId session = new LeaseId(reclaim.session(), 0);
+            if (!reclaim.more() && state.reclaimed.get(session) == null) {
+                giveUpTheRest(step, reclaim);
+                state.noteReclaimed(session, true);
+            }
+        }
+        long deadline = SessionRules.keepAlive(state, state.sessions.require(reclaim.session()));
+        return new Result.Reclaimed(deadline, leases);
+    }
+
+    /** A session that was forgotten comes back under its id, which nobody else has got: revisions have gone on. */
+    private static @Nullable Refused remake(State state, SessionCommand.Reclaim reclaim) {
+        if (state.sessions.get(reclaim.secret()) != null) {
+            return new Refused(
+                    ErrorCode.UNAUTHENTICATED, "that is the secret of another session than " + reclaim.session());
+        }
+        Refused full = SessionRules.refuseOneMore(state);
+        if (full != null) {
+            return full;
+        }
+        Session session = state.sessions.open(
+                new Actor(reclaim.name(), reclaim.session(), reclaim.user(), ""),
+                reclaim.secret(),
+                reclaim.ttlMillis(),
+                state.timeMillis);
+        state.addDeadline(SessionRules.deadlineOf(session));
+        state.noteTtl(reclaim.ttlMillis());
+        return null;
+    }
+
+    static Result.ReclaimedLease reclaim(Step step, LeaseId id, SessionCommand.Held held) {
+        State state = step.state;
+        Lease lease = state.locks.lease(id);
+        if (lease == null && state.isRecovering() && state.reclaimed.get(id) == null) {
+            lease = regrant(step, id, held);
+        }
+        if (lease == null || lease.token() != held.token().value()) {
+            return new Result.ReclaimedLease(id.sequence(), false, 0);
+        }
+        if (state.isRecovering()) {
+            state.noteReclaimed(id, true);
+            lease = Leases.renewed(state, lease, lease.ttlMillis());
+        }
+        return new Result.ReclaimedLease(id.sequence(), true, lease.deadlineMillis());
+    }
+
+    /**
+     * Grants a lease that was forgotten anew, with the token it had. What is in its way and was not reclaimed was granted
+     * before it, so it had ended by then: that end was forgotten, and takes place now. What was reclaimed stays: one of the
+     * two clients claims what it does not hold. Null if it can't be granted.
+     */
+    private static @Nullable Lease regrant(Step step, LeaseId id, SessionCommand.Held held) {
+        State state = step.state;
+        LeaseCommand.Acquire asked = held.lease();
+        Owner owner = held.owner().isEmpty()
+                ? new Owner(id.session(), "", id.sequence())
+                : new Owner(id.session(), held.owner(), 0);
+        String user = state.sessions.require(id.session()).actor().user();
+        if (isKnownToHaveEnded(state, id)
+                || (state.access.isOn()
+                        && !AccessRules.mayHold(state.access.rights(user), asked.namespace(), asked.targets()))
+                || held.token().value() > Revision.startOf(state.epoch)
+                || Leases.refuseToHoldMore(state, id.session(), asked.targets().size()) != null
+                || Namespaces.refuseToHold(state, asked.namespace()) != null
+                || !hasRoomFor(state, asked)) {
+            return null;
+        }
+        List<Lease> inTheWay = state.locks.heldAgainst(asked.namespace(), asked.targets(), owner);
+        for (Lease other : inTheWay) {
+            if (RecoveryRules.isReclaimed(state, other.id())
+                    || other.token() >= held.token().value()) {
+                return null;
+            }
+        }
+        state.sessions.forgetEnd(id.session(), id.sequence());
+        WaitingRequest waiting = state.locks.waiting(id);
+        if (waiting != null) {
+            Leases.withdraw(state, waiting); // that it was granted was forgotten
+        }
+        Leases.endLeases(step, inTheWay, Cause.EXPIRED);
+        Namespaces.createIfMissing(step, asked.namespace());
+        if (asked.isClaim()) {
+            state.locks.pools().expect(poolOf(asked));
+        }
+        return Leases.regrant(step, id, asked, owner, held.token().value());
+    }
+
+    /**
+     * Whether a claim that was forgotten fits into its pool beside those that were reclaimed. Of other claims nobody knows
+     * whether they are held still; at the end of the recovery there are none. A pool that was forgotten itself has all that
+     * is reclaimed of it, for nobody knows its size.
+     */
+    private static boolean hasRoomFor(State state, LeaseCommand.Acquire asked) {
+        Pools.Pool pool = asked.isClaim() ? state.locks.pools().at(poolOf(asked)) : null;
+        long slots = asked.targets().get(0).slots();
+        if (pool == null || pool.isLost() || pool.used() + slots <= pool.size()) {
+            return true;
+        }
+        long used = slots;
+        for (OrderedMap.Entry<LeaseId, Owner> claim : pool.claims()) {
+            Lease lease = state.locks.lease(claim.key());
+            if (lease != null && RecoveryRules.isReclaimed(state, lease.id())) {
+                used += lease.targets().get(0).slots();
+            }
+        }
+        return used <= pool.size();
+    }
+
+    private static Pools.Place poolOf(LeaseCommand.Acquire claim) {
+        return new Pools.Place(
+                claim.namespace(), Objects.requireNonNull(claim.targets().get(0).pool()));
+    }
+
+    /** Whether it is remembered that a request was refused, or its lease ended otherwise than by running out. */
+    private static boolean isKnownToHaveEnded(State state, LeaseId id) {
+        Session session = state.sessions.require(id.session());
+        if (session.answers().containsKey(id.sequence())) {
+            return true;
+        }
+        Session.End end = session.ends().get(id.sequence());
+        return end != null
+                && !(end.result() instanceof Refused refused
+                        && refused.detail().equals(new Detail.Ended(Cause.EXPIRED)));
+    }
+
+    /** That the client was done with these was forgotten. */
+    private static void giveUpTheRest(Step step, SessionCommand.Reclaim reclaim) {
+        State state = step.state;
+        Set<Long> outstanding = new TreeSet<>(reclaim.outstanding());
+        for (Lease lease : state.locks.leasesOf(reclaim.session())) {
+            if (!RecoveryRules.isReclaimed(state, lease.id())
+                    && !outstanding.contains(lease.id().sequence())) {
+                Leases.endLeases(step, List.of(lease), Cause.REQUEST);
+                state.sessions.bury(reclaim.session(), lease.id().sequence());
+            }
+        }
+        for (WaitingRequest waiting : state.locks.waitingOf(reclaim.session())) {
+            if (!outstanding.contains(waiting.id().sequence())) {
+                Leases.withdraw(state, waiting);
+                state.sessions.bury(reclaim.session(), waiting.id().sequence());
+            }
+        }
+    }
+
+    private static Result rejoined(State state, ClusterCommand.Rejoined command) {
+        state.noteRejoined(command.voter(), new State.Rejoined(command.incarnation(), command.term()));
+        if (state.rejoined.size() > REJOINED_MAX) {
+            OrderedMap.Entry<String, State.Rejoined> oldest = null;
+            for (OrderedMap.Entry<String, State.Rejoined> each : state.rejoined) {
+                if (oldest == null || each.value().term() < oldest.value().term()) {
+                    oldest = each;
+                }
+            }
+            if (oldest != null) {
+                state.forgetRejoined(oldest.key());
+            }
+        }
+        return new Result.Done(new Revision(state.revision));
+    }
+}

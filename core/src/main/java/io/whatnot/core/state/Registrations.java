@@ -1,0 +1,86 @@
+package io.whatnot.core.state;
+
+import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Actor;
+import io.whatnot.core.model.Cause;
+import io.whatnot.core.model.Change;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.state.tree.Element;
+import io.whatnot.core.state.tree.Elements;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** How elements end, by command or by themselves, and what that depends on. */
+final class Registrations {
+    private Registrations() {}
+
+    /** An element's ttl has run out, or its session has ended. */
+    static void end(Step step, String namespace, AbsolutePath path, Cause cause) {
+        Element element = step.state.elements.get(namespace, path);
+        if (element == null) {
+            throw new IllegalStateException(path + " in " + namespace + " is to end but is not registered");
+        }
+        deleteAll(step, namespace, path, cause, element.actor());
+    }
+
+    /** Deletes an element and all below, deepest first; tells how many. */
+    static int deleteAll(Step step, String namespace, AbsolutePath path, Cause cause, Actor actor) {
+        List<Elements.Placed> removed = step.state.elements.remove(namespace, path);
+        for (Elements.Placed gone : removed) {
+            forget(step.state, namespace, gone.path(), gone.element());
+            step.element(namespace, gone.path(), Change.DELETED, cause, actor, gone.element(), gone.element());
+        }
+        return removed.size();
+    }
+
+    /** Refuses to remove so much that its events could not be told in one revision. */
+    static @Nullable Refused refuseManyEvents(State state, String namespace, AbsolutePath path) {
+        return refuseManyEvents(state, namespace, path, 0, 0);
+    }
+
+    /** The same when so many events of so many bytes come besides. */
+    static @Nullable Refused refuseManyEvents(
+            State state, String namespace, AbsolutePath path, long otherEvents, long otherBytes) {
+        long count = otherEvents + state.elements.countBelow(namespace, path) + (path.isRoot() ? 0 : 1);
+        long bytes = otherBytes;
+        if (count <= state.settings.eventsMax()) {
+            Element itself = state.elements.get(namespace, path);
+            if (itself != null && !path.isRoot()) {
+                bytes += Step.eventBytes(path, itself.value().size());
+            }
+            for (Iterator<Elements.Placed> it = state.elements.below(namespace, path, true, path); it.hasNext(); ) {
+                Elements.Placed placed = it.next();
+                bytes += Step.eventBytes(placed.path(), placed.element().value().size());
+            }
+        }
+        if (count <= state.settings.eventsMax() && bytes <= state.settings.eventBytesMax()) {
+            return null;
+        }
+        return new Refused(
+                ErrorCode.RESOURCE_EXHAUSTED,
+                "deleting " + path + " with all below it, " + count + " events, would make more events than one"
+                        + " command may: " + state.settings.eventsMax() + " or " + state.settings.eventBytesMax()
+                        + " bytes; delete it in steps");
+    }
+
+    /** Notes what an element that ends by itself depends on. */
+    static void remember(State state, String namespace, AbsolutePath path, Element element) {
+        if (element.deadlineMillis() != 0) {
+            state.addDeadline(Deadline.ofElement(element.deadlineMillis(), namespace, path));
+        }
+        if (element.ephemeralSession() != 0) {
+            state.sessions.addEphemeral(element.ephemeralSession(), namespace, path);
+        }
+    }
+
+    static void forget(State state, String namespace, AbsolutePath path, Element element) {
+        if (element.deadlineMillis() != 0) {
+            state.removeDeadline(Deadline.ofElement(element.deadlineMillis(), namespace, path));
+        }
+        if (element.ephemeralSession() != 0) {
+            state.sessions.removeEphemeral(element.ephemeralSession(), namespace, path);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.whatnot.core.state;
+
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.state.session.Session;
+import org.jspecify.annotations.Nullable;
+
+/** How many sessions there may be, and how long each lives. */
+final class SessionRules {
+    private SessionRules() {}
+
+    static @Nullable Refused refuseOneMore(State state) {
+        Refused full = state.level() >= FeatureLevel.SESSIONS_WHEN_FULL ? null : state.refuseGrowth();
+        if (full == null && state.sessions.count() >= state.settings.sessionsMax()) {
+            return new Refused(
+                    ErrorCode.RESOURCE_EXHAUSTED,
+                    "there are " + state.sessions.count() + " sessions, as many as may; close some, or raise the"
+                            + " setting sessionsMax");
+        }
+        return full;
+    }
+
+    /** Moves a session's deadline to its ttl from now; tells it. */
+    static long keepAlive(State state, Session session) {
+        long deadline = RecoveryRules.deadlineMillis(state, session);
+        if (deadline != session.deadlineMillis()) {
+            state.removeDeadline(deadlineOf(session));
+            state.sessions.prolong(session.id(), deadline);
+            state.addDeadline(Deadline.ofSession(deadline, session.id()));
+        }
+        return deadline;
+    }
+
+    static Deadline deadlineOf(Session session) {
+        return Deadline.ofSession(session.deadlineMillis(), session.id());
+    }
+
+    static Refused noSession(long session) {
+        return new Refused(
+                ErrorCode.SESSION_EXPIRED,
+                "there is no session " + session + ": it was closed, it ran out, or never was");
+    }
+
+    static Refused anothersSession(long session) {
+        return new Refused(ErrorCode.UNAUTHENTICATED, "session " + session + " is that of another user");
+    }
+
+    static Refused noSuchSession(long session) {
+        return new Refused(
+                ErrorCode.INVALID_ARGUMENT, "there is no session " + session + ": it has ended, or never was");
+    }
+}

@@ -1,0 +1,108 @@
+package io.whatnot.core.state.access;
+
+import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Permission;
+import io.whatnot.core.model.Right;
+import io.whatnot.core.model.Role;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What a user may do: the permissions of all its roles, those that decide over others before them. Never changes. */
+public final class Rights {
+    /** Of a user without roles, and of everybody whom the cluster doesn't know. */
+    public static final Rights NONE = new Rights(List.of());
+
+    /**
+     * A permission, and the role that has it.
+     *
+     * @param role the name of the role
+     * @param permission the permission
+     */
+    public record Rule(String role, Permission permission) {
+        boolean isAbout(Right right, String namespace) {
+            return permission.rights().contains(right) && permission.isAbout(namespace);
+        }
+    }
+
+    private final List<Rule> rules;
+    private final boolean administrator;
+
+    private Rights(List<Rule> rules) {
+        this.rules = rules;
+        boolean denied = rules.stream()
+                .anyMatch(rule ->
+                        !rule.permission.allowed() && rule.permission.rights().contains(Right.ADMIN));
+        this.administrator = !denied
+                && rules.stream()
+                        .anyMatch(rule -> rule.permission.isAboutEverything()
+                                && rule.permission.rights().contains(Right.ADMIN));
+    }
+
+    static Rights of(Collection<Role> roles) {
+        List<Rule> rules = new ArrayList<>();
+        for (Role role : roles) {
+            role.permissions().forEach(permission -> rules.add(new Rule(role.name(), permission)));
+        }
+        // The first that speaks of something decides. The sort is stable, so the order is the same on all nodes.
+        rules.sort(Comparator.<Rule>comparingInt(rule -> -rule.permission.path().depth())
+                .thenComparing(rule -> rule.permission.allowed()));
+        return rules.isEmpty() ? NONE : new Rights(List.copyOf(rules));
+    }
+
+    /** The rule that decides over a right at a path; null if none speaks of it, so that it is denied. */
+    public @Nullable Rule deciding(Right right, String namespace, AbsolutePath path) {
+        for (Rule rule : rules) {
+            if (path.startsWith(rule.permission.path()) && rule.isAbout(right, namespace)) {
+                return rule;
+            }
+        }
+        return null;
+    }
+
+    /** A rule that denies a right somewhere below a path; null if none does. */
+    public @Nullable Rule denyingBelow(Right right, String namespace, AbsolutePath path) {
+        for (Rule rule : rules) {
+            AbsolutePath from = rule.permission.path();
+            if (!rule.permission.allowed()
+                    && from.depth() > path.depth()
+                    && from.startsWith(path)
+                    && rule.isAbout(right, namespace)) {
+                return rule;
+            }
+        }
+        return null;
+    }
+
+    /** Whether a right is allowed at a path. */
+    public boolean allows(Right right, String namespace, AbsolutePath path) {
+        Rule deciding = deciding(right, namespace, path);
+        return deciding != null && deciding.permission.allowed();
+    }
+
+    /** Whether a right is allowed at a path and everywhere below it. */
+    public boolean allowsAllBelow(Right right, String namespace, AbsolutePath path) {
+        return allows(right, namespace, path) && denyingBelow(right, namespace, path) == null;
+    }
+
+    /** Whether a right is allowed at a path or anywhere below it. */
+    public boolean allowsSomewhereBelow(Right right, String namespace, AbsolutePath path) {
+        return allows(right, namespace, path)
+                || rules.stream()
+                        .anyMatch(rule -> rule.permission.allowed()
+                                && rule.permission.path().startsWith(path)
+                                && rule.isAbout(right, namespace));
+    }
+
+    /** Whether anything is allowed in a namespace. */
+    public boolean allowsSomewhere(String namespace) {
+        return rules.stream().anyMatch(rule -> rule.permission.allowed() && rule.permission.isAbout(namespace));
+    }
+
+    /** Whether the user may administer the cluster: ADMIN is allowed everywhere and denied nowhere. */
+    public boolean isAdministrator() {
+        return administrator;
+    }
+}

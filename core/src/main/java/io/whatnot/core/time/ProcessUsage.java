@@ -1,0 +1,64 @@
+package io.whatnot.core.time;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.OptionalLong;
+
+/**
+ * What this process has used since it started. The difference of two of these is the cost of what happened between them.
+ *
+ * @param cpuNanos processor time of all threads, in nanoseconds; empty if the JVM can't tell
+ * @param contextSwitches how often a thread gave up its core to wait; counts only the threads that are alive, so it can
+ *     decrease when one ends; empty where there is no {@code /proc}
+ */
+public record ProcessUsage(OptionalLong cpuNanos, OptionalLong contextSwitches) {
+    private static final Path THREADS = Path.of("/proc/self/task");
+    private static final String SWITCHES = "\nvoluntary_ctxt_switches:";
+
+    /** What was used until now. Reads a small file for each thread. */
+    public static ProcessUsage now() {
+        return new ProcessUsage(readCpuNanos(), readContextSwitches());
+    }
+
+    private static OptionalLong readCpuNanos() {
+        if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
+            long nanos = system.getProcessCpuTime();
+            return nanos < 0 ? OptionalLong.empty() : OptionalLong.of(nanos);
+        }
+        return OptionalLong.empty();
+    }
+
+    private static OptionalLong readContextSwitches() {
+        long sum = 0;
+        try (DirectoryStream<Path> threads = Files.newDirectoryStream(THREADS)) {
+            for (Path thread : threads) {
+                sum += readContextSwitches(thread);
+            }
+            return OptionalLong.of(sum);
+        } catch (IOException | DirectoryIteratorException e) {
+            return OptionalLong.empty(); // not Linux, or a container that hides it
+        }
+    }
+
+    private static long readContextSwitches(Path thread) {
+        String status;
+        try {
+            status = new String(Files.readAllBytes(thread.resolve("status")), StandardCharsets.ISO_8859_1);
+        } catch (IOException e) {
+            return 0; // the thread has ended since the folder was listed
+        }
+        int at = status.indexOf(SWITCHES);
+        if (at < 0) {
+            return 0;
+        }
+        int end = status.indexOf('\n', at + 1);
+        return Long.parseLong(status.substring(at + SWITCHES.length(), end < 0 ? status.length() : end)
+                .strip());
+    }
+}

@@ -1,0 +1,56 @@
+package io.whatnot.core.wire;
+
+import io.grpc.CallCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.whatnot.core.wire.StreamFailure.Kind;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Shows a token with one call: the header {@code authorization} of RFC 6750. */
+final class Bearer extends CallCredentials {
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+    private final Tokens tokens;
+    private final ManagedChannel channel;
+    private volatile @Nullable String shown;
+
+    Bearer(Tokens tokens, ManagedChannel channel) {
+        this.tokens = tokens;
+        this.channel = channel;
+    }
+
+    @Override
+    public void applyRequestMetadata(RequestInfo request, Executor executor, MetadataApplier call) {
+        tokens.next(channel).whenComplete((token, failure) -> {
+            if (failure == null) {
+                shown = token;
+                Metadata headers = new Metadata();
+                headers.put(AUTHORIZATION, "Bearer " + token);
+                call.apply(headers);
+            } else {
+                Throwable cause = failure instanceof CompletionException && failure.getCause() != null
+                        ? failure.getCause()
+                        : failure;
+                Status status = Status.fromThrowable(cause);
+                call.fail(
+                        status.getCode() == Status.Code.UNKNOWN
+                                ? Status.UNAUTHENTICATED
+                                        .withDescription("there is no token to show: " + cause.getMessage())
+                                        .withCause(cause)
+                                : status);
+            }
+        });
+    }
+
+    /** Why a call has ended: for want of another token, with which it may be tried again, or for good. */
+    StreamFailure judged(StreamFailure why) {
+        String token = shown;
+        return why.kind() == Kind.UNAUTHENTICATED && token != null && tokens.mayDoBetter(token)
+                ? new StreamFailure(Kind.UNREACHABLE, why.message())
+                : why;
+    }
+}

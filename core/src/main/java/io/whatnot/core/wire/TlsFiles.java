@@ -1,0 +1,293 @@
+package io.whatnot.core.wire;
+
+import io.grpc.ChannelCredentials;
+import io.grpc.ServerCredentials;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.TlsServerCredentials;
+import io.grpc.TlsServerCredentials.ClientAuth;
+import io.grpc.util.AdvancedTlsX509KeyManager;
+import io.grpc.util.AdvancedTlsX509TrustManager;
+import io.grpc.util.AdvancedTlsX509TrustManager.SslSocketAndEnginePeerVerifier;
+import io.grpc.util.AdvancedTlsX509TrustManager.Verification;
+import io.grpc.util.CertificateUtils;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyException;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The PEM files that a process uses for TLS: its own certificate with its key, and the authorities whose certificates it accepts.
+ * The files are checked every ten seconds. New connections use what has changed; open connections stay as they are.
+ *
+ * <p>A certificate of a node has the name {@code urn:whatnot:node:CLUSTER} among its subject alternative names, of type URI. Nodes
+ * accept no other certificate from each other, so that the certificate of a client does not let it in as a node.
+ */
+public final class TlsFiles implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TlsFiles.class);
+    private static final long CHECK_SECONDS = 10;
+    private static final int SUBJECT_ALTERNATIVE_URI = 6;
+
+    private final @Nullable Path authorities;
+    private final @Nullable AdvancedTlsX509KeyManager own;
+    private final ScheduledExecutorService checks;
+
+    /**
+     * Reads the files.
+     *
+     * @param certificate the certificate of this process, with those between it and the authority; null if it has none
+     * @param key the key of that certificate, as PKCS #8, without a password; null exactly if there is no certificate
+     * @param authorities the certificates of the authorities that are trusted; null for those that the JDK trusts
+     * @throws IOException if a file is missing or is no such PEM file; the message names the file
+     */
+    public TlsFiles(@Nullable Path certificate, @Nullable Path key, @Nullable Path authorities) throws IOException {
+        if ((certificate == null) != (key == null)) {
+            throw new IllegalArgumentException(
+                    "a certificate needs its key, and a key its certificate; name both files");
+        }
+        this.authorities = authorities;
+        this.checks = Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread thread = new Thread(task, "whatnot-certificates");
+            thread.setDaemon(true);
+            return thread;
+        });
+        try {
+            own = certificate == null || key == null ? null : identity(certificate.toFile(), key.toFile());
+            trust(Verification.CERTIFICATE_ONLY_VERIFICATION, null); // to find what is wrong with the file now
+        } catch (IOException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** What a server shows that clients connect to. They may show a certificate, or must. */
+    public ServerCredentials forClients(boolean certificateRequired) throws IOException {
+        return server(
+                certificateRequired ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL,
+                trust(Verification.CERTIFICATE_ONLY_VERIFICATION, null));
+    }
+
+    /** What a server shows that only nodes of that cluster may connect to. */
+    public ServerCredentials forNodes(String cluster) throws IOException {
+        return server(ClientAuth.REQUIRE, trust(Verification.CERTIFICATE_ONLY_VERIFICATION, new NodesOnly(cluster)));
+    }
+
+    /** For a client's connections to nodes: the node's certificate has to name the host that the client connects to. */
+    public ChannelCredentials toHosts() throws IOException {
+        return client(trust(Verification.CERTIFICATE_AND_HOST_NAME_VERIFICATION, null));
+    }
+
+    /** For connections to nodes of that cluster, by whatever address. */
+    public ChannelCredentials toNodes(String cluster) throws IOException {
+        return client(trust(Verification.CERTIFICATE_ONLY_VERIFICATION, new NodesOnly(cluster)));
+    }
+
+    /** Ends the checks of the files. */
+    @Override
+    public void close() {
+        checks.shutdownNow();
+    }
+
+    /** The name that the certificates of a cluster's nodes have. */
+    public static String nodeName(String cluster) {
+        return "urn:whatnot:node:" + cluster;
+    }
+
+    /** Whether a certificate is that of a node of the cluster. */
+    public static boolean isNode(X509Certificate certificate, String cluster) {
+        Collection<List<?>> names;
+        try {
+            names = certificate.getSubjectAlternativeNames();
+        } catch (CertificateParsingException e) {
+            return false;
+        }
+        return names != null && names.contains(List.of(SUBJECT_ALTERNATIVE_URI, nodeName(cluster)));
+    }
+
+    private ServerCredentials server(ClientAuth clients, AdvancedTlsX509TrustManager trust) {
+        if (own == null) {
+            throw new IllegalStateException("a server needs a certificate");
+        }
+        return TlsServerCredentials.newBuilder()
+                .keyManager(own)
+                .trustManager(trust)
+                .clientAuth(clients)
+                .build();
+    }
+
+    private ChannelCredentials client(AdvancedTlsX509TrustManager trust) {
+        TlsChannelCredentials.Builder credentials =
+                TlsChannelCredentials.newBuilder().trustManager(trust);
+        return (own == null ? credentials : credentials.keyManager(own)).build();
+    }
+
+    private AdvancedTlsX509KeyManager identity(File certificate, File key) throws IOException {
+        requireReadable(certificate);
+        requireReadable(key);
+        AdvancedTlsX509KeyManager manager = new AdvancedTlsX509KeyManager();
+        try {
+            update(manager, certificate, key);
+        } catch (GeneralSecurityException | RuntimeException e) {
+            throw new IOException(
+                    certificate + " and " + key + " are not a certificate and its key: " + e.getMessage()
+                            + "; both have to be PEM, the key as PKCS #8 without a password",
+                    e);
+        }
+        whenChanged(() -> update(manager, certificate, key), certificate, key);
+        return manager;
+    }
+
+    private static void update(AdvancedTlsX509KeyManager manager, File certificate, File key)
+            throws IOException, GeneralSecurityException {
+        try (InputStream certificates = Files.newInputStream(certificate.toPath());
+                InputStream keys = Files.newInputStream(key.toPath())) {
+            X509Certificate[] chain = CertificateUtils.getX509Certificates(certificates);
+            PrivateKey own = CertificateUtils.getPrivateKey(keys);
+            if (chain.length == 0) {
+                throw new CertificateException("there is no certificate");
+            }
+            requireMatch(chain[0].getPublicKey(), own);
+            manager.updateIdentityCredentials(chain, own);
+        }
+    }
+
+    /** Of two files that are replaced one after the other, one may still be the old one. */
+    private static void requireMatch(PublicKey certified, PrivateKey own) throws GeneralSecurityException {
+        String algorithm = switch (own.getAlgorithm()) {
+            case "RSA" -> "SHA256withRSA";
+            case "EC" -> "SHA256withECDSA";
+            default -> own.getAlgorithm();
+        };
+        Signature signature = Signature.getInstance(algorithm);
+        signature.initSign(own);
+        byte[] signed = signature.sign();
+        signature.initVerify(certified);
+        if (!signature.verify(signed)) {
+            throw new KeyException("the key is that of another certificate");
+        }
+    }
+
+    private AdvancedTlsX509TrustManager trust(
+            Verification verification, @Nullable SslSocketAndEnginePeerVerifier verifier) throws IOException {
+        AdvancedTlsX509TrustManager.Builder builder =
+                AdvancedTlsX509TrustManager.newBuilder().setVerification(verification);
+        if (verifier != null) {
+            builder.setSslSocketAndEnginePeerVerifier(verifier);
+        }
+        try {
+            AdvancedTlsX509TrustManager manager = builder.build();
+            if (authorities == null) {
+                manager.useSystemDefaultTrustCerts();
+            } else {
+                requireReadable(authorities.toFile());
+                File file = authorities.toFile();
+                manager.updateTrustCredentials(file);
+                if (manager.getAcceptedIssuers().length == 0) {
+                    throw new CertificateException("no certificate is in it");
+                }
+                whenChanged(() -> manager.updateTrustCredentials(file), file);
+            }
+            return manager;
+        } catch (GeneralSecurityException | RuntimeException e) {
+            throw new IOException(
+                    "the certificates of authorities in " + (authorities == null ? "the JDK" : authorities)
+                            + " can't be read: " + e.getMessage() + "; write them as PEM",
+                    e);
+        }
+    }
+
+    private interface Update {
+        void run() throws IOException, GeneralSecurityException;
+    }
+
+    /** Reads files again when one of them has changed. If that fails, half written perhaps, it is tried again with the next check. */
+    private void whenChanged(Update update, File... files) {
+        long[] seen = new long[files.length];
+        for (int i = 0; i < files.length; i++) {
+            seen[i] = files[i].lastModified();
+        }
+        checks.scheduleWithFixedDelay(
+                () -> {
+                    long[] now = new long[files.length];
+                    boolean changed = false;
+                    for (int i = 0; i < files.length; i++) {
+                        now[i] = files[i].lastModified();
+                        changed |= now[i] != seen[i];
+                    }
+                    if (!changed) {
+                        return;
+                    }
+                    try {
+                        update.run();
+                        System.arraycopy(now, 0, seen, 0, now.length);
+                        LOG.info("{} was read again", files[0]);
+                    } catch (IOException | GeneralSecurityException | RuntimeException e) {
+                        LOG.warn(
+                                "{} has changed and can't be used; what it had before stays: {}",
+                                files[0],
+                                e.getMessage());
+                    }
+                },
+                CHECK_SECONDS,
+                CHECK_SECONDS,
+                TimeUnit.SECONDS);
+    }
+
+    private static void requireReadable(File file) throws IOException {
+        if (!Files.isReadable(file.toPath())) {
+            throw new IOException(file + " is missing, or this process may not read it");
+        }
+    }
+
+    /** Accepts certificates of the cluster's nodes alone. */
+    private record NodesOnly(String cluster) implements SslSocketAndEnginePeerVerifier {
+        @Override
+        public void verifyPeerCertificate(X509Certificate[] chain, String authType, Socket socket)
+                throws CertificateException {
+            verify(chain);
+        }
+
+        @Override
+        public void verifyPeerCertificate(X509Certificate[] chain, String authType, SSLEngine engine)
+                throws CertificateException {
+            verify(chain);
+        }
+
+        private void verify(X509Certificate[] chain) throws CertificateException {
+            if (!isNode(chain[0], cluster)) {
+                throw new CertificateException("the certificate of " + chain[0].getSubjectX500Principal()
+                        + " is not one of a node of cluster \"" + cluster
+                        + "\": its subject alternative names lack the URI "
+                        + nodeName(cluster) + "; it has " + names(chain[0]));
+            }
+        }
+
+        private static String names(X509Certificate certificate) {
+            try {
+                Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+                return names == null ? "none" : Arrays.toString(names.toArray());
+            } catch (CertificateParsingException e) {
+                return "none that can be read";
+            }
+        }
+    }
+}

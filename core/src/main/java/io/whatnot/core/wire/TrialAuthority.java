@@ -1,0 +1,176 @@
+package io.whatnot.core.wire;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.security.Key;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/**
+ * A private certificate authority in a folder, for trials and tests. It issues certificates with the JDK's {@code keytool}, and
+ * writes them as the PEM files that nodes and clients read. Whoever can read the folder can make certificates that the cluster accepts.
+ */
+public final class TrialAuthority {
+    private static final String AUTHORITY = "authority";
+    /** Protects nothing: who can read the key store can read this too. A key store has to have a password. */
+    /** An hour ago: a clock that is a little behind must not find a new certificate not yet valid. */
+    private static final String NOW = "-1H";
+
+    private static final String PASSWORD = "whatnot-trial";
+
+    private static final Base64.Encoder PEM = Base64.getMimeEncoder(64, new byte[] {'\n'});
+
+    private final Path folder;
+    private final Path store;
+
+    private TrialAuthority(Path folder) {
+        this.folder = folder;
+        this.store = folder.resolve("authority.p12");
+    }
+
+    /**
+     * The authority in a folder; makes both if they are not there.
+     *
+     * @throws IOException if they can't be made or read
+     */
+    public static TrialAuthority in(Path folder) throws IOException {
+        TrialAuthority authority = new TrialAuthority(folder);
+        if (!Files.exists(authority.store)) {
+            Files.createDirectories(folder);
+            authority.generate(
+                    AUTHORITY,
+                    "CN=Whatnot trial authority",
+                    NOW,
+                    Duration.ofDays(3650),
+                    List.of(),
+                    "bc:critical=ca:true");
+            if (Files.getFileStore(folder).supportsFileAttributeView("posix")) {
+                Files.setPosixFilePermissions(authority.store, PosixFilePermissions.fromString("rw-------"));
+            }
+            authority.write(folder.resolve("ca.pem"), "CERTIFICATE", authority.certificate(AUTHORITY));
+        }
+        return authority;
+    }
+
+    /** The authority's own certificate, as PEM: the file that tells nodes and clients whom to trust. */
+    public Path certificate() {
+        return folder.resolve("ca.pem");
+    }
+
+    /**
+     * Issues a certificate for nodes of a cluster: {@code NAME.pem} and {@code NAME.key} in the folder.
+     *
+     * @param hosts the names and addresses under which clients connect to them
+     * @throws IOException if it can't be made
+     */
+    public void issueForNodes(String name, String cluster, List<String> hosts, Duration validity) throws IOException {
+        String names = hosts.stream()
+                .map(host -> (host.matches("[0-9.]+|.*:.*") ? "ip:" : "dns:") + host)
+                .collect(Collectors.joining(","));
+        issue(name, "san=" + names + ",uri:" + TlsFiles.nodeName(cluster), NOW, validity);
+    }
+
+    /**
+     * Issues a certificate for a client whose name is its common name: {@code NAME.pem} and {@code NAME.key} in the folder.
+     *
+     * @throws IOException if it can't be made
+     */
+    public void issueForClient(String name, Duration validity) throws IOException {
+        issue(name, "eku=clientAuth", NOW, validity);
+    }
+
+    /**
+     * The same for a certificate that becomes valid in so many days, or did so long ago, to see what nodes make of it.
+     *
+     * @throws IOException if it can't be made
+     */
+    public void issueForClient(String name, int validInDays, Duration validity) throws IOException {
+        issue(name, "eku=clientAuth", String.format(Locale.ROOT, "%+dd", validInDays), validity);
+    }
+
+    private void issue(String name, String extension, String start, Duration validity) throws IOException {
+        if (!name.matches("[A-Za-z0-9][A-Za-z0-9._@-]{0,62}") || name.equals(AUTHORITY) || name.equals("ca")) {
+            throw new IllegalArgumentException(
+                    "\"" + name + "\" can't be the name of a certificate here: use 1 to 63 of"
+                            + " A-Z a-z 0-9 . _ @ - and start with a letter or digit; \"ca\" and \"authority\" are taken");
+        }
+        keytool(List.of("-delete", "-alias", name), false);
+        generate(name, "CN=" + name, start, validity, List.of("-signer", AUTHORITY), extension);
+        write(folder.resolve(name + ".pem"), "CERTIFICATE", certificate(name));
+        write(folder.resolve(name + ".key"), "PRIVATE KEY", key(name));
+    }
+
+    private void generate(
+            String alias, String subject, String start, Duration validity, List<String> signer, String extension)
+            throws IOException {
+        List<String> arguments = new ArrayList<>(
+                List.of("-genkeypair", "-alias", alias, "-keyalg", "EC", "-groupname", "secp256r1", "-dname", subject));
+        arguments.addAll(signer);
+        arguments.addAll(List.of("-startdate", start, "-validity", String.valueOf(Math.max(1, validity.toDays()))));
+        arguments.addAll(List.of("-ext", extension));
+        keytool(arguments, true);
+    }
+
+    private void keytool(List<String> arguments, boolean mustSucceed) throws IOException {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+        command.addAll(arguments);
+        command.addAll(List.of("-keystore", store.toString(), "-storetype", "PKCS12", "-storepass", PASSWORD));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        process.getOutputStream().close();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        try {
+            if (process.waitFor() != 0 && mustSucceed) {
+                throw new IOException("keytool could not make a certificate: " + output.strip());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while keytool made a certificate", e);
+        }
+    }
+
+    private KeyStore read() throws IOException, GeneralSecurityException {
+        return KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
+    }
+
+    private byte[] certificate(String alias) throws IOException {
+        try {
+            Certificate certificate = read().getCertificate(alias);
+            return certificate.getEncoded();
+        } catch (GeneralSecurityException e) {
+            throw new IOException(store + " can't be read: " + e.getMessage(), e);
+        }
+    }
+
+    private byte[] key(String alias) throws IOException {
+        try {
+            Key key = read().getKey(alias, PASSWORD.toCharArray());
+            return key.getEncoded();
+        } catch (GeneralSecurityException e) {
+            throw new IOException(store + " can't be read: " + e.getMessage(), e);
+        }
+    }
+
+    /** Only the owner may read a key. */
+    private void write(Path file, String kind, byte[] content) throws IOException {
+        Files.deleteIfExists(file);
+        if (Files.getFileStore(folder).supportsFileAttributeView("posix")) {
+            String rights = kind.equals("CERTIFICATE") ? "rw-r--r--" : "rw-------";
+            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(rights)));
+        }
+        Files.writeString(
+                file,
+                "-----BEGIN " + kind + "-----\n" + PEM.encodeToString(content) + "\n-----END " + kind + "-----\n",
+                StandardCharsets.US_ASCII);
+    }
+}

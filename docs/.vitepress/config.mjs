@@ -1,0 +1,26 @@
+// The documentation as a site with a search, made by scripts/site. Its pages are those of this folder, and README.md is the first.
+
+const page = (text, link) => ({ text, link });
+
+export default {
+  title: 'Whatnot',
+  description: 'Locks, leader election, configuration and watches for Java programs, replicated by Raft',
+  cleanUrls: true,
+  lastUpdated: false,
+  ignoreDeadLinks: true, // DocumentsTest checks them; those to the sources lead nowhere from here
+  themeConfig: {
+    search: { provider: 'local' },
+    outline: [2, 3],
+    sidebar: [
+      { text: 'Use it', items: [
+        page('Java guide', '/java'), page('Inside your application', '/embedded'), page('Coming from Curator or Redisson', '/coming-from'), page('Errors', '/errors'), page('Other languages', '/protocol') ] },
+      { text: 'Run it', items: [
+        page('Operations', '/operations'), page('Monitoring', '/monitoring'), page('Security', '/security'), page('Performance', '/performance') ] },
+      { text: 'Understand it', items: [
+        page('Guarantees', '/guarantees'), page('Semantics', '/semantics'), page('Architecture', '/architecture'), page('Nodes that forget', '/amnesia'),
+        page('Glossary', '/glossary') ] },
+      { text: 'Work on it', items: [
+        page('Tests', '/testing'), page('Track record', '/track-record'), page('Decisions', '/decisions') ] },
+    ],
+  },
+};

@@ -1,0 +1,52 @@
+package io.whatnot.node;
+
+import io.whatnot.core.embedded.EmbeddedNode;
+import io.whatnot.core.embedded.NodeStarter;
+import io.whatnot.core.engine.Engine;
+import io.whatnot.core.model.AuditRecord;
+import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.node.config.ConfigException;
+import io.whatnot.node.config.ConfigReader;
+import io.whatnot.node.config.NodeConfig;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Nodes inside an application, for the SDK. Unlike {@link NodeMain} it changes nothing that belongs to the whole process. */
+public final class ApplicationNodes implements NodeStarter {
+    @Override
+    public EmbeddedNode start(
+            Map<String, String> settings, @Nullable Consumer<AuditRecord> audit, Consumer<String> fatal)
+            throws IOException {
+        NodeConfig config;
+        try {
+            config = ConfigReader.read(settings);
+        } catch (ConfigException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+        WhatnotNode node = WhatnotNode.start(config, audit, fatal::accept, FeatureLevel.NEWEST);
+        return new EmbeddedNode() {
+            @Override
+            public List<String> endpoints() {
+                return Stream.concat(
+                                Stream.of(config.self().client()),
+                                config.nodes().stream().map(NodeConfig.Member::client))
+                        .distinct()
+                        .toList();
+            }
+
+            @Override
+            public Engine engine() {
+                return node.engine();
+            }
+
+            @Override
+            public void close() {
+                node.close();
+            }
+        };
+    }
+}

@@ -1,0 +1,47 @@
+package io.whatnot.node;
+
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+
+/** What a node logs: the levels of loggers, from the file {@code log.properties} beside the node's configuration. */
+final class LogLevels {
+    private static final List<String> LEVELS = List.of("trace", "debug", "info", "warn", "error", "off");
+
+    private LogLevels() {}
+
+    /**
+     * The levels, by the names that the properties of SLF4J's simple logger have. None if the file is not there.
+     *
+     * @param configuration the node's configuration file; it is not read
+     * @throws IOException if the file can't be read, or a level in it is wrong. The message says what to do
+     */
+    static Map<String, String> beside(Path configuration) throws IOException {
+        Path file = configuration.resolveSibling("log.properties");
+        Map<String, String> levels = new TreeMap<>();
+        if (!Files.exists(file)) {
+            return levels;
+        }
+        Properties lines = new Properties();
+        try (Reader reader = Files.newBufferedReader(file)) {
+            lines.load(reader);
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IOException("can't read the log levels in " + file + ": " + e, e);
+        }
+        for (String logger : lines.stringPropertyNames()) {
+            String level = lines.getProperty(logger).strip().toLowerCase(Locale.ROOT);
+            if (!LEVELS.contains(level)) {
+                throw new IOException(file + ": the level of " + logger + " is \"" + level + "\"; write one of "
+                        + String.join(", ", LEVELS));
+            }
+            levels.put(logger.equals("root") ? "defaultLogLevel" : "log." + logger, level);
+        }
+        return levels;
+    }
+}

@@ -1,0 +1,157 @@
+package io.whatnot.node.access;
+
+import io.whatnot.core.engine.AuditTrail;
+import io.whatnot.core.engine.Engine;
+import io.whatnot.core.model.AuditRecord;
+import io.whatnot.core.model.PasswordHash;
+import io.whatnot.node.config.NodeConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Access control as the settings of a node want it: what it remembers of users, whose tokens it accepts, what it writes down. */
+public final class AccessControl implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
+
+    private static final long REFRESH_SECONDS = 10;
+
+    private final ScheduledExecutorService files = thread("whatnot-access");
+    private final ScheduledExecutorService logins = thread("whatnot-logins");
+    private final @Nullable AuditFile auditFile;
+    private final Gatekeeper gatekeeper;
+    /** The thread that runs the application's audit listener now. */
+    private volatile @Nullable Thread listening;
+
+    /**
+     * Reads what is needed, and tells the engine. To be called before the engine starts.
+     *
+     * @param audit told who does what, besides the audit log; null for nobody
+     * @throws IOException if a file can't be read or written; the message names it
+     */
+    public AccessControl(NodeConfig config, Engine engine, @Nullable Consumer<AuditRecord> audit) throws IOException {
+        NodeConfig.Access access = config.access();
+        auditFile = access == null || access.auditLog() == null
+                ? null
+                : new AuditFile(access.auditLog(), InstantSource.system());
+        try {
+            AuditTrail trail = auditFile == null && (audit == null || access == null)
+                    ? null
+                    : new AuditTrail(files, records -> write(records, audit));
+            if (trail != null) {
+                engine.audit(trail);
+            }
+            if (access != null) {
+                keepToOwnUser(config.data());
+                engine.controlAccess(RememberedUsers.in(
+                        config.data(), config.fresh(), access.administrators(), firstPassword(access), files));
+            }
+            gatekeeper = new Gatekeeper(engine, access != null, tokens(access), trail, logins);
+        } catch (IOException | RuntimeException e) {
+            files.shutdownNow();
+            logins.shutdownNow();
+            closeAuditFile();
+            throw e;
+        }
+    }
+
+    private void write(List<AuditRecord> records, @Nullable Consumer<AuditRecord> audit) {
+        if (auditFile != null) {
+            auditFile.write(records);
+        }
+        if (audit != null) {
+            records.forEach(each -> tell(audit, each));
+        }
+    }
+
+    private void tell(Consumer<AuditRecord> audit, AuditRecord record) {
+        listening = Thread.currentThread();
+        try {
+            audit.accept(record);
+        } catch (Throwable e) { // whatever it is, the node goes on
+            LOG.error("the application's audit listener failed", e);
+        } finally {
+            listening = null;
+        }
+    }
+
+    /** Snapshots have the key that tokens are signed with. */
+    private static void keepToOwnUser(Path folder) throws IOException {
+        if (Files.getFileStore(folder).supportsFileAttributeView("posix")) {
+            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+        }
+    }
+
+    private @Nullable JsonWebTokens tokens(NodeConfig.@Nullable Access access) throws IOException {
+        NodeConfig.Jwt jwt = access == null ? null : access.jwt();
+        if (jwt == null) {
+            return null;
+        }
+        JsonWebTokens tokens = new JsonWebTokens(jwt.keys(), jwt.issuer(), jwt.audience(), InstantSource.system());
+        files.scheduleWithFixedDelay(tokens::refresh, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
+        return tokens;
+    }
+
+    private static @Nullable PasswordHash firstPassword(NodeConfig.Access access) throws IOException {
+        Path file = access.passwordFile();
+        if (file == null) {
+            return null;
+        }
+        try {
+            List<String> lines = Files.readAllLines(file);
+            return PasswordHash.of((lines.isEmpty() ? "" : lines.get(0)).toCharArray());
+        } catch (IOException e) {
+            throw new IOException("access.passwordFile can't be read: " + e, e);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the first line of " + file + " is not a valid password: " + e.getMessage(), e);
+        }
+    }
+
+    /** Tells who may call. */
+    public Gatekeeper gatekeeper() {
+        return gatekeeper;
+    }
+
+    /** Writes what is to be written, and stops. If the application's audit listener calls this, the rest is written after it returns. */
+    @Override
+    public void close() {
+        logins.shutdownNow();
+        if (Thread.currentThread() == listening) {
+            files.execute(this::closeAuditFile);
+            files.shutdown();
+            return;
+        }
+        files.shutdown();
+        try {
+            if (!files.awaitTermination(5, TimeUnit.SECONDS)) {
+                files.shutdownNow();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        closeAuditFile();
+    }
+
+    private void closeAuditFile() {
+        if (auditFile != null) {
+            auditFile.close();
+        }
+    }
+
+    private static ScheduledExecutorService thread(String name) {
+        return Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread thread = new Thread(task, name);
+            thread.setDaemon(true);
+            return thread;
+        });
+    }
+}

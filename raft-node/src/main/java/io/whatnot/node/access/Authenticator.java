@@ -1,0 +1,96 @@
+package io.whatnot.node.access;
+
+import io.whatnot.core.wire.Origin;
+import io.whatnot.core.wire.Peer;
+import io.whatnot.core.wire.TlsFiles;
+import java.net.InetAddress;
+import java.security.cert.X509Certificate;
+import java.util.concurrent.TimeUnit;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out who calls: by the address at the other end of the connection, by the certificate that it has shown, and by the token of the call.
+ * Never blocks.
+ */
+public final class Authenticator {
+    private static final String BEARER = "Bearer ";
+
+    private final String cluster;
+    private final NodeHosts nodes;
+    private final Gatekeeper gatekeeper;
+
+    /** For the nodes of that cluster, at these hosts. */
+    public Authenticator(String cluster, NodeHosts nodes, Gatekeeper gatekeeper) {
+        this.cluster = cluster;
+        this.nodes = nodes;
+        this.gatekeeper = gatekeeper;
+    }
+
+    /**
+     * Who calls.
+     *
+     * @param address the address at the other end; null if it has none
+     * @param session of the connection's TLS; null without TLS
+     * @param authorization the call's header {@code Authorization}; null if it has none
+     * @throws TokenException if that header is not good
+     */
+    public Peer identify(@Nullable InetAddress address, @Nullable SSLSession session, @Nullable String authorization)
+            throws TokenException {
+        Origin origin = nodes.originOf(address);
+        if (authorization != null && gatekeeper.isOn()) {
+            if (!authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
+                throw gatekeeper.unknown();
+            }
+            Identity identity =
+                    gatekeeper.check(authorization.substring(BEARER.length()).strip());
+            return new Peer(
+                    origin,
+                    identity.user(),
+                    false,
+                    System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(identity.validMillis()),
+                    identity.passwordSince());
+        }
+        X509Certificate certificate = certificate(session);
+        if (certificate == null) {
+            return Peer.at(origin);
+        }
+        boolean isNode = TlsFiles.isNode(certificate, cluster);
+        return new Peer(origin, isNode ? "" : commonName(certificate), isNode, Peer.FOR_GOOD, 0);
+    }
+
+    /** Turns away who has not shown who he is, if the cluster has access control. */
+    public void requireKnown(Peer peer) throws TokenException {
+        if (gatekeeper.isOn() && peer.user().isEmpty() && !peer.isNode()) {
+            throw gatekeeper.unknown();
+        }
+    }
+
+    private static @Nullable X509Certificate certificate(@Nullable SSLSession session) {
+        try {
+            return session != null && session.getPeerCertificates()[0] instanceof X509Certificate certificate
+                    ? certificate
+                    : null;
+        } catch (SSLPeerUnverifiedException e) {
+            return null; // it has shown none, and need not
+        }
+    }
+
+    /** The user that a certificate names; empty if it names none. */
+    static String commonName(X509Certificate certificate) {
+        try {
+            for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
+                if (part.getType().equalsIgnoreCase("CN") && part.getValue() instanceof String name) {
+                    return name;
+                }
+            }
+            return "";
+        } catch (InvalidNameException e) {
+            return "";
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.whatnot.node.access;
+
+import io.whatnot.core.model.TokenKey;
+import io.whatnot.core.state.access.Access;
+import io.whatnot.core.state.access.Access.Account;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.Base64;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * The tokens that nodes give for passwords: {@code wt1.CLAIMS.SIGNATURE}. The claims are the revision at which the user got the password,
+ * the time until which the token is good, by the clocks of the nodes, and the user's name; the signature is their HMAC-SHA-256, with a key that all nodes have
+ * from the replicated state. So every node accepts it, none keeps a list, and a new password ends it.
+ */
+final class ClusterTokens {
+    /** What the tokens begin with; no JSON Web Token does. */
+    static final String PREFIX = "wt1.";
+    /** How long a token is good. */
+    static final long VALID_MILLIS = 3_600_000;
+
+    private static final String ALGORITHM = "HmacSHA256";
+
+    private ClusterTokens() {}
+
+    static String issue(Access access, Account account, long nowMillis) {
+        String claims = account.since() + ":" + (nowMillis + VALID_MILLIS) + ":"
+                + account.user().name();
+        String body = PREFIX + encode(claims.getBytes(StandardCharsets.UTF_8));
+        return body + "." + encode(signature(access.tokenKey(), body));
+    }
+
+    /** Whose the token is.
+     *
+     * @throws TokenException if it is not good, or not any more */
+    static Identity check(Access access, String token, long nowMillis) throws TokenException {
+        int end = token.lastIndexOf('.');
+        if (end < PREFIX.length()
+                || !MessageDigest.isEqual(
+                        decode(token.substring(end + 1)), signature(access.tokenKey(), token.substring(0, end)))) {
+            throw new TokenException(
+                    "the token was issued by another cluster, or before this cluster lost its memory; log in again");
+        }
+        String[] claims =
+                new String(decode(token.substring(PREFIX.length(), end)), StandardCharsets.UTF_8).split(":", 3);
+        long until = Long.parseLong(claims[1]);
+        if (nowMillis >= until) {
+            throw new TokenException("the token has expired; log in again");
+        }
+        Account account = access.account(claims[2]);
+        if (account == null || account.since() != Long.parseLong(claims[0])) {
+            throw new TokenException("the user " + claims[2]
+                    + " was removed, or got a new password after the token was issued; log in again");
+        }
+        return new Identity(claims[2], until - nowMillis, account.since());
+    }
+
+    private static byte[] signature(TokenKey key, String body) {
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(key.bytes(), ALGORITHM));
+            return mac.doFinal(body.getBytes(StandardCharsets.UTF_8));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has " + ALGORITHM, e);
+        }
+    }
+
+    private static String encode(byte[] bytes) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+    }
+
+    private static byte[] decode(String text) throws TokenException {
+        try {
+            return Base64.getUrlDecoder().decode(text);
+        } catch (IllegalArgumentException e) {
+            throw new TokenException("the token is damaged; log in again");
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.whatnot.node.access;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
+import com.nimbusds.jose.proc.BadJOSEException;
+import com.nimbusds.jose.proc.JWSVerificationKeySelector;
+import com.nimbusds.jose.proc.SecurityContext;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
+import com.nimbusds.jwt.proc.DefaultJWTProcessor;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.text.ParseException;
+import java.time.InstantSource;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Accepts JSON Web Tokens (RFC 7519) of one issuer for one audience, signed with a public key of a file (a JWK set, RFC 7517). The file
+ * is read again when it has changed. The subject is the user; roles are the cluster's own and never taken from a token.
+ */
+public final class JsonWebTokens {
+    private static final Logger LOG = LoggerFactory.getLogger(JsonWebTokens.class);
+
+    /** Signatures by a private key alone: whoever can check a token must not be able to make one. */
+    private static final Set<JWSAlgorithm> ALGORITHMS = Set.of(
+            JWSAlgorithm.RS256,
+            JWSAlgorithm.RS384,
+            JWSAlgorithm.RS512,
+            JWSAlgorithm.PS256,
+            JWSAlgorithm.PS384,
+            JWSAlgorithm.PS512,
+            JWSAlgorithm.ES256,
+            JWSAlgorithm.ES384,
+            JWSAlgorithm.ES512);
+
+    /** By how much clocks of nodes and issuer may differ. */
+    private static final int CLOCKS_DIFFER_SECONDS = 60;
+
+    private final Path file;
+    private final String issuer;
+    private final String audience;
+    private final InstantSource clock;
+    private long readAt;
+    private volatile DefaultJWTProcessor<SecurityContext> processor;
+
+    /**
+     * Reads the keys.
+     *
+     * @throws IOException if the file can't be read, or is no set of public keys
+     */
+    JsonWebTokens(Path file, String issuer, String audience, InstantSource clock) throws IOException {
+        this.file = file;
+        this.issuer = issuer;
+        this.audience = audience;
+        this.clock = clock;
+        this.readAt = Files.exists(file) ? Files.getLastModifiedTime(file).toMillis() : 0;
+        this.processor = processor();
+    }
+
+    /** Reads the keys again if the file has changed. What can't be read leaves the keys as they are. To be called now and then. */
+    void refresh() {
+        try {
+            long changed = Files.getLastModifiedTime(file).toMillis();
+            if (changed != readAt) {
+                readAt = changed;
+                processor = processor();
+                LOG.info("read the changed keys for tokens from {}", file);
+            }
+        } catch (IOException e) {
+            LOG.warn("keeping the old keys for tokens: {}", e.getMessage());
+        }
+    }
+
+    private DefaultJWTProcessor<SecurityContext> processor() throws IOException {
+        JWKSet keys;
+        try {
+            keys = JWKSet.parse(Files.readString(file)).toPublicJWKSet();
+        } catch (ParseException | IOException e) {
+            throw new IOException(
+                    file + " is not a valid JWK set, the format in which issuers publish their keys: " + e.getMessage(),
+                    e);
+        }
+        if (keys.isEmpty()) {
+            throw new IOException(file + " has no public key");
+        }
+        DefaultJWTClaimsVerifier<SecurityContext> claims = new DefaultJWTClaimsVerifier<>(
+                audience, new JWTClaimsSet.Builder().issuer(issuer).build(), Set.of("sub", "exp"));
+        claims.setMaxClockSkew(CLOCKS_DIFFER_SECONDS);
+        DefaultJWTProcessor<SecurityContext> made = new DefaultJWTProcessor<>();
+        made.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, new ImmutableJWKSet<>(keys)));
+        made.setJWTClaimsSetVerifier(claims);
+        return made;
+    }
+
+    /** Whose the token is.
+     *
+     * @throws TokenException if it is not good */
+    Identity check(String token) throws TokenException {
+        JWTClaimsSet claims;
+        try {
+            claims = processor.process(token, null);
+        } catch (ParseException | BadJOSEException | JOSEException e) {
+            throw new TokenException("the token is invalid: " + e.getMessage());
+        }
+        long left = claims.getExpirationTime().toInstant().toEpochMilli()
+                + TimeUnit.SECONDS.toMillis(CLOCKS_DIFFER_SECONDS)
+                - clock.millis();
+        return new Identity(claims.getSubject(), left, 0);
+    }
+}

@@ -1,0 +1,133 @@
+package io.whatnot.node.access;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.whatnot.core.engine.AccessMemory;
+import io.whatnot.core.model.ClusterCommand.BeginAccess;
+import io.whatnot.core.model.PasswordHash;
+import io.whatnot.core.model.Permission;
+import io.whatnot.core.model.Request;
+import io.whatnot.core.model.Role;
+import io.whatnot.core.model.TokenKey;
+import io.whatnot.core.model.User;
+import io.whatnot.core.protocol.RequestCodec;
+import io.whatnot.core.state.access.Access;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Users and roles in a file of the node's data folder, so that they outlive the replicated state where that is in memory alone. It has the
+ * hashes of passwords, and only the node's own user may read it.
+ */
+public final class RememberedUsers implements AccessMemory {
+    private static final Logger LOG = LoggerFactory.getLogger(RememberedUsers.class);
+    private static final String FILE = "users";
+
+    private final Path file;
+    private final Executor executor;
+    private final BeginAccess atStart;
+    private volatile @Nullable Access latest;
+    private final AtomicBoolean isWriteDue = new AtomicBoolean();
+
+    private RememberedUsers(Path file, BeginAccess atStart, Executor executor) {
+        this.file = file;
+        this.atStart = atStart;
+        this.executor = executor;
+    }
+
+    /**
+     * What the node remembers or, if it knows nothing yet, these first administrators.
+     *
+     * @param folder the node's data folder
+     * @param fresh whether to forget what is there
+     * @param administrators the names of the first administrators
+     * @param password their first password; null for none
+     * @param executor where the file is written; runs one thing after the other
+     * @throws IOException if there is a file that can't be read
+     */
+    public static RememberedUsers in(
+            Path folder, boolean fresh, List<String> administrators, @Nullable PasswordHash password, Executor executor)
+            throws IOException {
+        Path file = folder.resolve(FILE);
+        if (!fresh && Files.exists(file)) {
+            return new RememberedUsers(file, read(file), executor);
+        }
+        List<User> users = administrators.stream()
+                .map(name -> new User(name, List.of(Role.ADMINISTRATOR), password))
+                .toList();
+        Role role = new Role(Role.ADMINISTRATOR, List.of(Permission.EVERYTHING));
+        return new RememberedUsers(file, new BeginAccess(List.of(role), users, TokenKey.random()), executor);
+    }
+
+    private static BeginAccess read(Path file) throws IOException {
+        try {
+            Request request = RequestCodec.decode(ByteString.copyFrom(Files.readAllBytes(file)));
+            if (request.command() instanceof BeginAccess begin) {
+                return begin;
+            }
+            throw new IOException(file + " contains no users");
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            throw new IOException(
+                    file + " is damaged: " + e.getMessage()
+                            + ". Copy it from another node's data folder. If the cluster still has its state, you can"
+                            + " also remove the file",
+                    e);
+        }
+    }
+
+    /** Each beginning has a key of its own, so that no token outlives the memory of the cluster. */
+    @Override
+    public BeginAccess beginning() {
+        Access now = latest;
+        if (now == null) {
+            return new BeginAccess(atStart.roles(), atStart.users(), TokenKey.random());
+        }
+        List<Role> roles = new ArrayList<>();
+        now.roles().forEach(entry -> roles.add(entry.value()));
+        List<User> users = new ArrayList<>();
+        now.accounts().forEach(entry -> users.add(entry.value().user()));
+        return new BeginAccess(roles, users, TokenKey.random());
+    }
+
+    @Override
+    public void changed(Access access) {
+        latest = access;
+        if (isWriteDue.compareAndSet(false, true)) {
+            executor.execute(this::write);
+        }
+    }
+
+    private void write() {
+        isWriteDue.set(false);
+        BeginAccess now = beginning();
+        Path beside = file.resolveSibling(FILE + ".new");
+        try {
+            Files.deleteIfExists(beside);
+            if (beside.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+                Files.createFile(
+                        beside, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            }
+            Files.write(
+                    beside,
+                    RequestCodec.encode(new Request(0, 0, 0, List.of(), "", now))
+                            .toByteArray());
+            Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } catch (IOException e) {
+            LOG.error(
+                    "users and roles can't be written to {}: {}. They are lost if a majority of the nodes"
+                            + " loses its memory now; make the folder writable",
+                    file,
+                    e.getMessage());
+        }
+    }
+}

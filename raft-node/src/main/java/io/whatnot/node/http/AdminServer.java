@@ -1,0 +1,168 @@
+package io.whatnot.node.http;
+
+import io.grpc.ServerCredentials;
+import io.grpc.TlsServerCredentials;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.CodecException;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.flow.FlowControlHandler;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.whatnot.core.engine.Engine;
+import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.wire.Wire;
+import io.whatnot.node.access.Authenticator;
+import io.whatnot.node.access.Gatekeeper;
+import io.whatnot.node.access.NodeHosts;
+import io.whatnot.node.net.BoundedListener;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The node's HTTP port. It takes {@link #CONNECTIONS_MAX} connections, of each one request at a time. It closes those that are silent for a minute, and those
+ * whose request takes more than 10 s to arrive.
+ * Secured as the port for clients is.
+ */
+public final class AdminServer implements AutoCloseable {
+    /** The most connections at once; more are closed. */
+    static final int CONNECTIONS_MAX = 1_000;
+
+    /** The most from one address, so that health checks are always answered. */
+    static final int CONNECTIONS_MAX_OF_ADDRESS = 200;
+
+    private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+    private static final int BODY_BYTES_MAX = 64 << 10;
+    private static final int SILENT_SECONDS_MAX = 60;
+
+    /**
+     * What is served.
+     *
+     * @param status what the node says of itself
+     * @param peers how the other nodes are asked for theirs
+     * @param hosts of the nodes
+     */
+    public record Node(
+            String cluster,
+            Engine engine,
+            Supplier<V1.StatusReply> status,
+            Wire peers,
+            Gatekeeper gatekeeper,
+            NodeHosts hosts) {}
+
+    private final BoundedListener listener;
+    private final Metrics metrics;
+    private final Routes routes;
+    private final Channel channel;
+
+    /**
+     * Begins to listen.
+     *
+     * @param credentials how connections are secured
+     * @throws IOException if the address can't be listened at, usually because the port is taken
+     */
+    public AdminServer(InetSocketAddress address, ServerCredentials credentials, Node node) throws IOException {
+        SslContext tls = tls(credentials);
+        this.routes = new Routes(
+                new Authenticator(node.cluster, node.hosts, node.gatekeeper),
+                node.gatekeeper,
+                node.hosts,
+                node.engine.unread());
+        this.metrics = new Metrics(node.engine, node.status);
+        new HealthChecks(node.engine, node.status).addTo(routes);
+        metrics.addTo(routes);
+        new Api(node.engine, node.status, node.peers, node.gatekeeper).addTo(routes);
+        Console.addTo(routes);
+        this.listener = new BoundedListener("http", CONNECTIONS_MAX, CONNECTIONS_MAX_OF_ADDRESS, () -> {});
+        ChannelFuture bound = listener.bootstrap()
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel connection) {
+                        prepare(connection, tls);
+                    }
+                })
+                .bind(address)
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            listener.close();
+            metrics.close();
+            throw new IOException(String.valueOf(bound.cause().getMessage()), bound.cause());
+        }
+        this.channel = bound.channel();
+    }
+
+    private static @Nullable SslContext tls(ServerCredentials credentials) throws IOException {
+        if (!(credentials instanceof TlsServerCredentials tls)) {
+            return null;
+        }
+        return SslContextBuilder.forServer(tls.getKeyManagers().get(0))
+                .trustManager(tls.getTrustManagers().get(0))
+                .clientAuth(
+                        tls.getClientAuth() == TlsServerCredentials.ClientAuth.REQUIRE
+                                ? ClientAuth.REQUIRE
+                                : ClientAuth.OPTIONAL)
+                .build();
+    }
+
+    private void prepare(Channel connection, @Nullable SslContext tls) {
+        if (tls != null) {
+            connection.pipeline().addLast(tls.newHandler(connection.alloc()));
+        }
+        connection
+                .pipeline()
+                .addLast(new ReadTimeoutHandler(SILENT_SECONDS_MAX))
+                .addLast(new RequestDeadline())
+                .addLast(new HttpServerCodec())
+                .addLast(new HttpObjectAggregator(BODY_BYTES_MAX))
+                .addLast(new FlowControlHandler()) // keeps requests that have come together, while none is to be read
+                .addLast(new Requests());
+    }
+
+    /** The port that it listens at. */
+    public int port() {
+        return ((InetSocketAddress) channel.localAddress()).getPort();
+    }
+
+    /** Stops; connections are closed. */
+    @Override
+    public void close() {
+        channel.close().awaitUninterruptibly();
+        listener.close();
+        metrics.close();
+    }
+
+    /** Whether the client or the network caused it, and not a bug. */
+    static boolean isByOtherEnd(Throwable cause) {
+        return cause instanceof IOException || cause instanceof ChannelException || cause instanceof CodecException;
+    }
+
+    private final class Requests extends SimpleChannelInboundHandler<FullHttpRequest> {
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
+            context.pipeline().get(RequestDeadline.class).met();
+            routes.answer(context.channel(), request);
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            if (isByOtherEnd(cause)) {
+                LOG.debug("an HTTP connection was closed after an error: {}", cause.toString());
+            } else {
+                LOG.error("an HTTP request failed because of a bug. Please report it", cause);
+            }
+            context.close();
+        }
+    }
+}

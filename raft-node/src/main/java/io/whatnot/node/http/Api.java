@@ -1,0 +1,202 @@
+package io.whatnot.node.http;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.whatnot.core.engine.Engine;
+import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.wire.Peer;
+import io.whatnot.core.wire.Wire;
+import io.whatnot.node.access.Gatekeeper;
+import io.whatnot.node.access.Passwords.Outcome;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/**
+ * The API in JSON. Each read of the protocol has an address, {@code /api/v1/NAME}, with its fields as parameters; so has a watch. It is answered by
+ * this node's state unless the parameter {@code consistency} says otherwise, so also without a leader. What operators do at a lock is there too.
+ */
+final class Api {
+    private static final String PREFIX = "/api/v1/";
+    private static final long STATUS_MILLIS_MAX = 2_000;
+    private static final long ANSWER_SECONDS_MAX = 10;
+    /** Of the session that a command of an operator goes by. */
+    private static final long SESSION_MILLIS = 10_000;
+
+    private final SecureRandom random = new SecureRandom();
+    private final Engine engine;
+    private final Supplier<V1.StatusReply> status;
+    private final Wire peers;
+    private final Gatekeeper gatekeeper;
+
+    Api(Engine engine, Supplier<V1.StatusReply> status, Wire peers, Gatekeeper gatekeeper) {
+        this.engine = engine;
+        this.status = status;
+        this.peers = peers;
+        this.gatekeeper = gatekeeper;
+    }
+
+    void addTo(Routes routes) {
+        routes.login(PREFIX + "login", this::login);
+        routes.get(PREFIX + "nodes", (exchange, peer) -> nodes(exchange));
+        V1.Read.getDescriptor()
+                .getOneofs()
+                .get(0)
+                .getFields()
+                .forEach(query ->
+                        routes.get(PREFIX + query.getJsonName(), (exchange, peer) -> read(exchange, peer, query)));
+        routes.get(PREFIX + "watch", this::watch);
+        routes.post(
+                PREFIX + "revoke",
+                (exchange, peer) -> command(
+                        exchange,
+                        peer,
+                        V1.Request.newBuilder()
+                                .setAdminRevoke(Json.read(exchange.body(), V1.AdminRevoke.newBuilder()))));
+        routes.post(
+                PREFIX + "endSession",
+                (exchange, peer) -> command(
+                        exchange,
+                        peer,
+                        V1.Request.newBuilder()
+                                .setAdminEndSession(Json.read(exchange.body(), V1.AdminEndSession.newBuilder()))));
+    }
+
+    private void login(Exchange exchange) {
+        V1.LoginRequest.Builder request = Json.read(exchange.body(), V1.LoginRequest.newBuilder());
+        String address = exchange.address() == null ? "" : exchange.address().getHostAddress();
+        gatekeeper.login(address, request.getUser(), request.getPassword(), outcome -> {
+            if (outcome instanceof Outcome.Token token) {
+                V1.LoginReply reply = V1.LoginReply.newBuilder()
+                        .setToken(token.token())
+                        .setValid(token.validMillis())
+                        .build();
+                exchange.json(HttpResponseStatus.OK, Json.of(reply));
+            } else if (outcome instanceof Outcome.Wrong wrong) {
+                exchange.refuse(HttpResponseStatus.UNAUTHORIZED, V1.ErrorCode.UNAUTHENTICATED, wrong.message());
+            } else if (outcome instanceof Outcome.NotNow later) {
+                exchange.refuse(HttpResponseStatus.SERVICE_UNAVAILABLE, V1.ErrorCode.UNAVAILABLE, later.message());
+            }
+        });
+    }
+
+    /** What each member says of itself, or why it says nothing. */
+    private void nodes(Exchange exchange) {
+        V1.StatusReply own = status.get();
+        List<CompletableFuture<String>> all = new ArrayList<>();
+        for (V1.Member member : own.getMembersList()) {
+            if (member.getNode().equals(own.getNode())) {
+                all.add(CompletableFuture.completedFuture(Json.of(own)));
+            } else if (!member.getEndpoint().isEmpty()) {
+                all.add(peers.status(member.getEndpoint())
+                        .orTimeout(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                        .handle((reply, failure) -> failure == null ? Json.of(reply) : silent(member, failure)));
+            }
+        }
+        exchange.answeredBy(CompletableFuture.allOf(all.toArray(new CompletableFuture<?>[0]))
+                .thenRun(() -> exchange.json(
+                        HttpResponseStatus.OK,
+                        "{\"nodes\":["
+                                + String.join(
+                                        ",",
+                                        all.stream()
+                                                .map(CompletableFuture::join)
+                                                .toList()) + "]}")));
+    }
+
+    private static String silent(V1.Member member, Throwable why) {
+        String problem = why instanceof TimeoutException
+                ? "the node did not answer within " + STATUS_MILLIS_MAX + " ms"
+                : String.valueOf(why.getMessage());
+        return Json.object(json -> {
+            json.writeStringProperty("node", member.getNode());
+            json.writeStringProperty("problem", problem);
+        });
+    }
+
+    private void read(Exchange exchange, Peer peer, FieldDescriptor query) {
+        V1.Read.Builder read = V1.Read.newBuilder().setConsistency(V1.Consistency.CONSISTENCY_NODE);
+        Map<String, String> parameters = new HashMap<>(exchange.parameters());
+        String consistency = parameters.remove("consistency");
+        if (consistency != null) {
+            Json.set(read, Map.of("consistency", "CONSISTENCY_" + consistency));
+        }
+        Message.Builder fields = read.newBuilderForField(query);
+        Json.set(fields, parameters);
+        read.setField(query, fields.build());
+        EngineStream stream = new EngineStream(engine, peer, exchange.loop());
+        answer(exchange, stream, stream.call(V1.Call.newBuilder().setRead(read)));
+    }
+
+    private void watch(Exchange exchange, Peer peer) {
+        V1.StartWatch.Builder watch = V1.StartWatch.newBuilder();
+        Json.set(watch, exchange.parameters());
+        WatchEvents.start(engine, peer, watch, exchange);
+    }
+
+    /** Carries out what only operators may do, by a session that lasts no longer. */
+    private void command(Exchange exchange, Peer peer, V1.Request.Builder command) {
+        V1.Secret secret = V1.Secret.newBuilder()
+                .setHigh(random.nextLong())
+                .setLow(random.nextLong())
+                .build();
+        V1.OpenSession open = V1.OpenSession.newBuilder()
+                .setSecret(secret)
+                .setTtl(SESSION_MILLIS)
+                .setName("console")
+                .build();
+        EngineStream stream = new EngineStream(engine, peer, exchange.loop());
+        answer(
+                exchange,
+                stream,
+                stream.call(request(V1.Request.newBuilder().setOpenSession(open)))
+                        .thenCompose(opened -> {
+                            if (!opened.hasOpened()) {
+                                return CompletableFuture.completedFuture(opened);
+                            }
+                            long session = opened.getOpened().getSession();
+                            return stream.call(request(command.setSession(session)
+                                            .setSequence(1)
+                                            .setMark(1)))
+                                    .thenCompose(done -> stream.call(request(V1.Request.newBuilder()
+                                                    .setSession(session)
+                                                    .setSequence(2)
+                                                    .setMark(2)
+                                                    .setCloseSession(V1.CloseSession.getDefaultInstance())))
+                                            .thenApply(closed -> done));
+                        }));
+    }
+
+    private static V1.Call.Builder request(V1.Request.Builder request) {
+        return V1.Call.newBuilder().setRequest(request.build().toByteString());
+    }
+
+    private static void answer(Exchange exchange, EngineStream stream, CompletableFuture<V1.Result> result) {
+        exchange.answeredBy(result.completeOnTimeout(
+                        V1.Result.newBuilder()
+                                .setRefused(V1.Refused.newBuilder()
+                                        .setCode(V1.ErrorCode.TIMEOUT)
+                                        .setMessage("no answer within " + ANSWER_SECONDS_MAX
+                                                + " s; the request may still take effect"))
+                                .build(),
+                        ANSWER_SECONDS_MAX,
+                        TimeUnit.SECONDS)
+                .thenAcceptAsync(
+                        answer -> {
+                            stream.close();
+                            if (answer.hasRefused()) {
+                                exchange.refuse(answer.getRefused());
+                            } else {
+                                exchange.json(HttpResponseStatus.OK, Json.of(answer));
+                            }
+                        },
+                        exchange.loop()));
+    }
+}

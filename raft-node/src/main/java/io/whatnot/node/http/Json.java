@@ -1,0 +1,153 @@
+package io.whatnot.node.http;
+
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.MessageOrBuilder;
+import com.google.protobuf.util.JsonFormat;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.whatnot.core.model.Query;
+import io.whatnot.core.protocol.v1.V1;
+import java.io.StringWriter;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
+
+/**
+ * The messages of the protocol as JSON, by the rules that protobuf has for that: names as in {@code whatnot.proto} but in camel case, 64-bit
+ * numbers as text, bytes in Base64, and nothing of a field that has its default.
+ */
+final class Json {
+    private static final JsonFormat.Printer PRINTER = JsonFormat.printer().omittingInsignificantWhitespace();
+
+    private static final JsonFactory FACTORY = new JsonFactory();
+
+    private Json() {}
+
+    static String of(MessageOrBuilder message) {
+        try {
+            return PRINTER.print(message);
+        } catch (InvalidProtocolBufferException e) {
+            throw new AssertionError("a message without Any can be printed", e);
+        }
+    }
+
+    /** An object whose properties are written by that. */
+    static String object(Consumer<JsonGenerator> properties) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
+            json.writeStartObject();
+            properties.accept(json);
+            json.writeEndObject();
+        }
+        return text.toString();
+    }
+
+    /**
+     * Reads a body into a message.
+     *
+     * @throws IllegalArgumentException if it is not one
+     */
+    static <B extends Message.Builder> B read(String json, B into) {
+        try {
+            JsonFormat.parser().merge(json, into);
+            return into;
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException(
+                    "the body is not valid JSON for "
+                            + into.getDescriptorForType().getName() + ": " + e.getMessage(),
+                    e);
+        }
+    }
+
+    /**
+     * Sets a message's fields by parameters of the same names. Without them a path is the root, and a limit the highest.
+     *
+     * @throws IllegalArgumentException if there is no such field, or the text is no value of it
+     */
+    static void set(Message.Builder message, Map<String, String> parameters) {
+        FieldDescriptor path = message.getDescriptorForType().findFieldByName("path");
+        if (path != null) {
+            message.setField(path, "/");
+        }
+        FieldDescriptor limit = message.getDescriptorForType().findFieldByName("limit");
+        if (limit != null) {
+            message.setField(limit, Query.PAGE_MAX);
+        }
+        parameters.forEach((name, text) -> set(message, field(message, name), text));
+    }
+
+    private static FieldDescriptor field(Message.Builder message, String name) {
+        return message.getDescriptorForType().getFields().stream()
+                .filter(field -> field.getJsonName().equals(name))
+                .findFirst()
+                .orElseThrow(
+                        () -> new IllegalArgumentException("parameter \"" + name + "\" is unknown; the parameters are: "
+                                + message.getDescriptorForType().getFields().stream()
+                                        .map(FieldDescriptor::getJsonName)
+                                        .collect(Collectors.joining(", "))));
+    }
+
+    private static void set(Message.Builder message, FieldDescriptor field, String text) {
+        if (field.isRepeated()) {
+            for (String one : text.split(",", -1)) {
+                message.addRepeatedField(field, value(field, one));
+            }
+        } else {
+            message.setField(field, value(field, text));
+        }
+    }
+
+    private static Object value(FieldDescriptor field, String text) {
+        try {
+            return switch (field.getJavaType()) {
+                case STRING -> text;
+                case INT -> Integer.parseUnsignedInt(text);
+                case LONG -> Long.parseUnsignedLong(text);
+                case BOOLEAN -> {
+                    if (!text.matches("true|false")) {
+                        throw new IllegalArgumentException("write true or false");
+                    }
+                    yield text.equals("true");
+                }
+                case ENUM -> {
+                    EnumValueDescriptor value = field.getEnumType().findValueByName(text.toUpperCase(Locale.ROOT));
+                    if (value == null) {
+                        throw new IllegalArgumentException("write one of "
+                                + field.getEnumType().getValues().stream()
+                                        .map(EnumValueDescriptor::getName)
+                                        .collect(Collectors.joining(", ")));
+                    }
+                    yield value;
+                }
+                case FLOAT, DOUBLE, BYTE_STRING, MESSAGE ->
+                    throw new IllegalArgumentException("this field can't be set by a parameter");
+            };
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException(
+                    "parameter " + field.getJsonName() + " is \"" + text + "\"; write a whole number, 0 or higher", e);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "parameter " + field.getJsonName() + " is \"" + text + "\"; " + e.getMessage(), e);
+        }
+    }
+
+    /** The status of HTTP that says most nearly what a refusal does. */
+    static HttpResponseStatus status(V1.ErrorCode code) {
+        return switch (code) {
+            case INVALID_ARGUMENT, INVALID_PATH -> HttpResponseStatus.BAD_REQUEST;
+            case UNAUTHENTICATED -> HttpResponseStatus.UNAUTHORIZED;
+            case PERMISSION_DENIED -> HttpResponseStatus.FORBIDDEN;
+            case NO_SUCH_ELEMENT, NO_SUCH_NAMESPACE, NO_SUCH_POOL -> HttpResponseStatus.NOT_FOUND;
+            case RATE_LIMITED -> HttpResponseStatus.TOO_MANY_REQUESTS;
+            case UNAVAILABLE, RECOVERING, TIMEOUT -> HttpResponseStatus.SERVICE_UNAVAILABLE;
+            case INTERNAL, ERROR_CODE_UNSPECIFIED, UNRECOGNIZED -> HttpResponseStatus.INTERNAL_SERVER_ERROR;
+            default -> HttpResponseStatus.CONFLICT;
+        };
+    }
+}

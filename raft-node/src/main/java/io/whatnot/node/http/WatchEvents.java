@@ -1,0 +1,104 @@
+package io.whatnot.node.http;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.whatnot.core.engine.Engine;
+import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.wire.FrameListener;
+import io.whatnot.core.wire.FrameStream;
+import io.whatnot.core.wire.Peer;
+import io.whatnot.core.wire.StreamFailure;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A watch as server-sent events (HTML standard, 9.2): each has a WatchReply. Progress comes twice a second, which shows that the node is there.
+ *
+ * <p>The watch gets credit for what the browser has taken, but for no more than {@link #BYTES_A_SECOND_MAX}. So one that does not read costs little memory, and one that
+ * looks at a busy cluster little time: it is left behind, and at last told that events are missing.
+ */
+final class WatchEvents implements FrameStream<V1.WatchReply> {
+    private static final long CREDIT_BYTES = 1 << 20;
+    private static final long BYTES_A_SECOND_MAX = 512 << 10;
+    private static final long WATCH = 1;
+
+    private final Channel channel;
+    private final FrameListener<V1.WatchFrame> engine;
+    /** Until when what was sent would take at the highest rate; for the event loop alone. */
+    private long paidUntilNanos = System.nanoTime();
+
+    private WatchEvents(Engine engine, Peer peer, Channel channel) {
+        this.channel = channel;
+        this.engine = engine.watch(this, peer);
+    }
+
+    /** Answers an exchange by a watch that lasts as long as the connection. To be called on its event loop. */
+    static void start(Engine engine, Peer peer, V1.StartWatch.Builder watch, Exchange exchange) {
+        Channel channel = exchange.channel();
+        HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+        Exchange.protect(response.headers());
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, "text/event-stream");
+        HttpUtil.setTransferEncodingChunked(response, true);
+        channel.writeAndFlush(response);
+        channel.pipeline().remove(ReadTimeoutHandler.class); // a browser that listens says nothing
+        channel.pipeline().removeLast(); // other requests on this connection are not heard any more
+        channel.config().setAutoRead(true); // else nobody would notice that it is gone
+        WatchEvents events = new WatchEvents(engine, peer, channel);
+        channel.closeFuture().addListener(closed -> events.engine.closed(StreamFailure.CLOSED));
+        events.engine.frame(V1.WatchFrame.newBuilder()
+                .setHello(V1.Hello.newBuilder().setClient("http"))
+                .addCalls(V1.WatchCall.newBuilder().setWatch(WATCH).setStart(watch.setCredit(CREDIT_BYTES)))
+                .build());
+    }
+
+    @Override
+    public boolean isReady() {
+        return channel.isWritable();
+    }
+
+    @Override
+    public void send(V1.WatchReply frame) {
+        byte[] event = ("data: " + Json.of(frame) + "\n\n").getBytes(StandardCharsets.UTF_8);
+        channel.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(event)))
+                .addListener(written -> {
+                    if (written.isSuccess()) {
+                        taken(frame);
+                    }
+                });
+        if (frame.hasEnded()) {
+            close();
+        }
+    }
+
+    private void taken(V1.WatchReply frame) {
+        if (frame.hasState() || frame.hasEvents()) {
+            long bytes = frame.getSerializedSize();
+            V1.WatchFrame credit = V1.WatchFrame.newBuilder()
+                    .addCalls(V1.WatchCall.newBuilder().setWatch(WATCH).setCredit(bytes))
+                    .build();
+            long now = System.nanoTime();
+            paidUntilNanos = Math.max(now, paidUntilNanos) + TimeUnit.SECONDS.toNanos(bytes) / BYTES_A_SECOND_MAX;
+            channel.eventLoop().schedule(() -> engine.frame(credit), paidUntilNanos - now, TimeUnit.NANOSECONDS);
+        }
+        engine.ready();
+    }
+
+    @Override
+    public void close() {
+        channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT).addListener(written -> channel.close());
+    }
+
+    @Override
+    public void fail(StreamFailure why) {
+        close();
+    }
+}

@@ -1,0 +1,81 @@
+package io.whatnot.node.raft.gossip;
+
+import com.alipay.sofa.jraft.rpc.RpcProcessor;
+import io.scalecube.cluster.Cluster;
+import io.scalecube.cluster.ClusterImpl;
+import io.scalecube.cluster.Member;
+import io.whatnot.node.raft.transport.RaftRpcClient;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the other nodes from a few of their addresses, and notices when one is gone. By SWIM (Das, Gupta, Motivala: Scalable
+ * Weakly-consistent Infection-style Process Group Membership Protocol), as the library scalecube-cluster has it.
+ */
+public final class Gossip implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Gossip.class);
+
+    private static final int PING_MILLIS = 300;
+    private static final int PING_TIMEOUT_MILLIS = 250;
+    private static final int SYNC_MILLIS = 1_000;
+    private static final int SUSPICION_MULTIPLIER = 3;
+    private static final Duration LEAVE = Duration.ofSeconds(1);
+
+    private final GossipTransport transport;
+    private final ClusterImpl cluster;
+    private volatile @Nullable Cluster started;
+    private volatile boolean begun;
+
+    /**
+     * @param name the cluster, as the library accepts it
+     * @param self where nodes reach this one, {@code host:port}
+     * @param seeds where nodes reach some of the others
+     */
+    public Gossip(String name, String self, List<String> seeds, RaftRpcClient client) {
+        this.transport = new GossipTransport(self, client);
+        this.cluster = new ClusterImpl()
+                .transportFactory(() -> config -> transport)
+                .config(config -> config.memberAlias(self))
+                .failureDetector(config -> config.pingInterval(PING_MILLIS).pingTimeout(PING_TIMEOUT_MILLIS))
+                .membership(config -> config.namespace(name)
+                        .seedMembers(seeds)
+                        .syncInterval(SYNC_MILLIS)
+                        .syncTimeout(SYNC_MILLIS)
+                        .suspicionMult(SUSPICION_MULTIPLIER));
+    }
+
+    /** What answers the other nodes. */
+    public RpcProcessor<?> processor() {
+        return transport;
+    }
+
+    /** Begins to look for others; returns at once. */
+    public void start() {
+        begun = true;
+        cluster.start().subscribe(running -> started = running, failure -> LOG.error("gossip can't start", failure));
+    }
+
+    /** Where nodes reach the others, in the same order everywhere. Empty as long as none is found. */
+    public List<String> others() {
+        Cluster running = started;
+        return running == null
+                ? List.of()
+                : running.otherMembers().stream()
+                        .map(Member::address)
+                        .distinct()
+                        .sorted()
+                        .toList();
+    }
+
+    /** Tells the others that this node leaves, and ends all threads. */
+    @Override
+    public void close() {
+        if (begun) {
+            cluster.shutdown();
+            cluster.onShutdown().timeout(LEAVE).onErrorComplete().block();
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.whatnot.node.raft.gossip;
+
+import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.rpc.InvokeContext;
+import com.alipay.sofa.jraft.rpc.RpcContext;
+import com.alipay.sofa.jraft.rpc.RpcProcessor;
+import io.scalecube.cluster.transport.api.Message;
+import io.scalecube.cluster.transport.api.Transport;
+import io.whatnot.node.raft.transport.PeerIds;
+import io.whatnot.node.raft.transport.RaftRpcClient;
+import io.whatnot.node.raft.v1.RaftMessages.GossipRequest;
+import io.whatnot.node.raft.v1.RaftMessages.GossipResponse;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.BufferOverflowStrategy;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+
+/** Gossip goes the way of all that nodes tell each other, so it is encrypted, and kept to this cluster, if that is. */
+final class GossipTransport implements Transport, RpcProcessor<GossipRequest> {
+    private static final Logger LOG = LoggerFactory.getLogger(GossipTransport.class);
+
+    private static final long SEND_MILLIS = 1_000;
+    /** More that is not looked at yet is dropped, the oldest first: gossip is told again. */
+    private static final int UNREAD_MAX = 1_000;
+
+    private final String self;
+    private final RaftRpcClient client;
+    private final Sinks.Many<Message> received = Sinks.many().multicast().directBestEffort();
+    private volatile boolean stopped;
+
+    GossipTransport(String self, RaftRpcClient client) {
+        this.self = self;
+        this.client = client;
+    }
+
+    @Override
+    public String interest() {
+        return GossipRequest.class.getName();
+    }
+
+    @Override
+    public void handleRequest(RpcContext context, GossipRequest request) {
+        context.sendResponse(GossipResponse.getDefaultInstance());
+        try {
+            Message message = GossipCodec.decode(request.getMessage());
+            synchronized (received) {
+                if (received.tryEmitNext(message).isFailure()) {
+                    LOG.debug("no handler for the message {}", message);
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "closing the connection to {}, which sent invalid data: {}",
+                    context.getRemoteAddress(),
+                    e.getMessage());
+            context.getConnection().close();
+        }
+    }
+
+    @Override
+    public String address() {
+        return self;
+    }
+
+    @Override
+    public Mono<Transport> start() {
+        return Mono.just(this);
+    }
+
+    @Override
+    public Mono<Void> stop() {
+        return Mono.fromRunnable(() -> {
+            stopped = true;
+            synchronized (received) {
+                received.tryEmitComplete();
+            }
+        });
+    }
+
+    @Override
+    public boolean isStopped() {
+        return stopped;
+    }
+
+    @Override
+    public Mono<Void> send(String address, Message message) {
+        return Mono.create(sent -> {
+            try {
+                client.invokeAsync(
+                        PeerIds.of(address).getEndpoint(),
+                        GossipRequest.newBuilder()
+                                .setMessage(GossipCodec.encode(message))
+                                .build(),
+                        new InvokeContext(),
+                        (response, failure) -> {
+                            if (failure == null) {
+                                sent.success();
+                            } else {
+                                sent.error(failure);
+                            }
+                        },
+                        SEND_MILLIS);
+            } catch (IOException | RemotingException e) {
+                sent.error(e);
+            }
+        });
+    }
+
+    @Override
+    public Mono<Message> requestResponse(String address, Message request) {
+        Mono<Message> answer = listen().filter(
+                        message -> request.correlationId().equals(message.correlationId()))
+                .next();
+        return Mono.firstWithValue(answer, send(address, request).then(Mono.never()));
+    }
+
+    @Override
+    public Flux<Message> listen() {
+        return received.asFlux().onBackpressureBuffer(UNREAD_MAX, dropped -> {}, BufferOverflowStrategy.DROP_OLDEST);
+    }
+}

@@ -1,0 +1,160 @@
+package io.whatnot.node.raft.membership;
+
+import io.whatnot.core.engine.ReplicatedLog.MemberChange;
+import io.whatnot.core.engine.ReplicatedLog.MemberChange.Action;
+import io.whatnot.core.engine.ReplicatedLog.MemberOutcome;
+import io.whatnot.core.time.Scheduler;
+import io.whatnot.node.raft.v1.RaftMessages.WhoResponse;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes in the nodes that gossip finds: as learners, and as voters as long as there are fewer than there are to be. Lets go of learners that
+ * have not answered for a set time. The leader does it, one at a time, and by the rules that an operator's changes follow. Gossip only says
+ * who might come: nobody is removed because of it.
+ */
+public final class Recruiter {
+    private static final Logger LOG = LoggerFactory.getLogger(Recruiter.class);
+
+    private static final long PAUSE_MILLIS = 500;
+    private static final long AGAIN_MILLIS = 10_000;
+    private static final long STRANGER_AGAIN_MILLIS = 60_000;
+
+    private final int voters;
+    private final long deadMillis;
+    private final Supplier<List<String>> found;
+    private final Autopilot.Peers members;
+    private final MembershipChanges.Consensus consensus;
+    private final Autopilot.Changes changes;
+    private final Scheduler scheduler;
+    /** Whom it could not take in, and when it tries again. */
+    private final Map<String, Long> againNanos = new HashMap<>();
+
+    /** The learners that gossip misses, and when they were last heard of, or first missed. */
+    private final Map<String, Long> heardNanos = new HashMap<>();
+
+    private volatile boolean closed;
+
+    /**
+     * @param voters how many there are to be
+     * @param deadMillis for how long a learner has not answered when it is removed
+     * @param found whom gossip finds, by where nodes reach them
+     */
+    public Recruiter(
+            int voters,
+            long deadMillis,
+            Supplier<List<String>> found,
+            Autopilot.Peers members,
+            MembershipChanges.Consensus consensus,
+            Autopilot.Changes changes,
+            Scheduler scheduler) {
+        this.voters = voters;
+        this.deadMillis = deadMillis;
+        this.found = found;
+        this.members = members;
+        this.consensus = consensus;
+        this.changes = changes;
+        this.scheduler = scheduler;
+    }
+
+    public void begin() {
+        scheduler.schedule(PAUSE_MILLIS, this::look);
+    }
+
+    public void close() {
+        closed = true;
+    }
+
+    private synchronized void look() {
+        if (closed) {
+            return;
+        }
+        List<String> others = found.get();
+        againNanos.keySet().retainAll(others);
+        if (!consensus.leads()) {
+            heardNanos.clear();
+        } else {
+            lookForTheDead(others);
+        }
+        if (consensus.leads() && !changes.isBusy()) {
+            List<String> voting = consensus.voters();
+            List<String> learning = consensus.learners();
+            boolean isShort = voting.size() < voters;
+            others.stream()
+                    .filter(other -> !voting.contains(other) && (isShort || !learning.contains(other)))
+                    .filter(this::isDue)
+                    .findFirst()
+                    .ifPresent(other -> members.ask(other)
+                            .whenComplete((who, failure) -> scheduler.schedule(0, () -> take(other, who, isShort))));
+        }
+        scheduler.schedule(PAUSE_MILLIS, this::look);
+    }
+
+    private void lookForTheDead(List<String> others) {
+        List<String> missed = consensus.learners().stream()
+                .filter(learner -> !others.contains(learner))
+                .toList();
+        heardNanos.keySet().retainAll(missed);
+        long now = scheduler.nanoTime();
+        for (String learner : missed) {
+            long heard = heardNanos.computeIfAbsent(learner, first -> now);
+            if (now - heard >= TimeUnit.MILLISECONDS.toNanos(deadMillis) && !changes.isBusy()) {
+                LOG.warn("{} has not answered for {} ms, so it is removed", members.nameOf(learner), deadMillis);
+                heardNanos.remove(learner);
+                changes.change(new MemberChange(Action.REMOVE, learner, ""), result -> told(learner, result));
+                return;
+            }
+            members.ask(learner).whenComplete((who, failure) -> heard(learner, who));
+        }
+    }
+
+    private synchronized void heard(String learner, @Nullable WhoResponse who) {
+        if (who != null) {
+            heardNanos.replace(learner, scheduler.nanoTime());
+        }
+    }
+
+    private boolean isDue(String other) {
+        Long again = againNanos.get(other);
+        return again == null || scheduler.nanoTime() - again >= 0;
+    }
+
+    private synchronized void take(String raft, @Nullable WhoResponse who, boolean asVoter) {
+        if (closed || !consensus.leads()) {
+            return;
+        }
+        againNanos.put(raft, scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(AGAIN_MILLIS));
+        if (who == null) {
+            return;
+        }
+        if (MembershipRules.isOfAnotherCluster(who, consensus.voters())) {
+            againNanos.put(raft, scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STRANGER_AGAIN_MILLIS));
+            LOG.error(
+                    "{} belongs to another cluster of the same name, with the voters {}. Each cluster grants its own locks, so"
+                            + " two clients can hold the same lock. Give one of them another name; or stop its nodes, and"
+                            + " start them with empty data folders to join this cluster",
+                    raft,
+                    who.getVotersList());
+            return;
+        }
+        if (!who.getJoined()) {
+            return; // it does not know of this cluster yet
+        }
+        changes.change(
+                new MemberChange(asVoter ? Action.ADD : Action.ADD_LEARNER, raft, ""), result -> told(raft, result));
+    }
+
+    private synchronized void told(String raft, MemberOutcome result) {
+        if (result.kind() == MemberOutcome.Kind.DONE) {
+            againNanos.remove(raft);
+        } else {
+            LOG.info("{} can't be added or removed now: {}", raft, result.problem());
+        }
+    }
+}

@@ -1,0 +1,9 @@
+/**
+ * Who the members are, where they are reached, and how voters and learners are added, removed and replaced.
+ *
+ * <p>Voters that lost their log, and the first start of a cluster, belong in {@code recovery}.
+ */
+@NullMarked
+package io.whatnot.node.raft.membership;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,99 @@
+import { html, useEffect, useState } from './preact.js';
+import { count, duration, link, read, send } from './api.js';
+
+const PAGES = 5; // of a thousand sessions
+const SHOWN = 200;
+
+/** The sessions of all clients, asked for each second, and less often the more there are. */
+const useSessions = () => {
+  const [state, set] = useState({ sessions: null, more: false, problem: '' });
+  useEffect(() => {
+    let stopped = false, timer;
+    const load = async () => {
+      const sessions = [];
+      let pages = 0, more = !document.hidden;
+      try {
+        for (; more && pages < PAGES && !stopped; pages++) {
+          const { sessions: page } = await read('listSessions', { after: sessions.at(-1)?.session.session ?? 0 });
+          sessions.push(...page.sessions ?? []);
+          more = page.more ?? false;
+        }
+        if (pages && !stopped) set({ sessions, more, problem: '' });
+      } catch (e) {
+        if (!stopped) set((last) => ({ ...last, problem: e.message }));
+        if (e.code === 'PERMISSION_DENIED') return; // asking again would only fill the audit log
+      }
+      if (!stopped) timer = setTimeout(load, 1000 * Math.max(1, pages));
+    };
+    load();
+    return () => { stopped = true; clearTimeout(timer); };
+  }, []);
+  return state;
+};
+
+/** What one session holds and waits for, and how to end it. */
+export const Session = ({ session, confirm }) => {
+  const [trace, setTrace] = useState(null), [problem, setProblem] = useState('');
+  useEffect(() => {
+    let stopped = false;
+    const load = () => {
+      if (!document.hidden) {
+        read('traceSession', { session }).then(
+          ({ sessionTrace }) => { if (!stopped) { setTrace(sessionTrace); setProblem(''); } },
+          (e) => {
+            if (!stopped) setProblem(e.message);
+            if (['INVALID_ARGUMENT', 'PERMISSION_DENIED'].includes(e.code)) clearInterval(timer); // it has ended, or is not for this user
+          });
+      }
+    };
+    load();
+    const timer = setInterval(load, 1000);
+    return () => { stopped = true; clearInterval(timer); };
+  }, [session]);
+  if (problem) return html`<p class="quiet">${problem}</p>`;
+  if (!trace) return null;
+  const end = () => confirm({
+    title: 'End this session?',
+    text: `All locks of ${trace.session?.name} end, and its ephemeral elements are deleted. The client is notified.`,
+    button: 'End the session',
+    action: () => send('endSession', { session }),
+  });
+  return html`<dl>
+      <dt>Session</dt><dd>${session}</dd>
+      ${trace.session?.user && html`<dt>User</dt><dd>${trace.session.user}</dd>`}
+      <dt>Ttl</dt><dd>${duration(Number(trace.ttl))}, ${duration(Number(trace.remaining ?? 0))} left without a heartbeat</dd>
+    </dl>
+    <ul class="plain">${(trace.requests ?? []).map(({ namespace, targets = [], request, position }) => html`
+      <li key=${request.sequence}>${request.waiting ? `waits at position ${position} for` : 'holds'} ${targets.map((target) => target.path).join(', ')} in ${namespace}</li>`)}</ul>
+    ${trace.more && html`<p class="quiet">and more: <code>whatnot session ${session}</code></p>`}
+    <button class="danger" onClick=${end}>End the session</button>`;
+};
+
+const matches = ({ session: { session, name = '', user = '' } }, text) =>
+  session === text || name.toLowerCase().includes(text) || user.toLowerCase().includes(text);
+
+export const Sessions = ({ namespace, path, confirm }) => {
+  const { sessions, more, problem } = useSessions(), [text, setText] = useState('');
+  const selected = path.slice(1);
+  const select = (session) => { window.location.replace(link('sessions', namespace, `/${session}`)); };
+  if (!sessions) return html`<p class="empty">${problem || 'Asking the node …'}</p>`;
+  const found = sessions.filter((each) => matches(each, text.trim().toLowerCase()));
+  const chosen = sessions.find(({ session }) => session.session === selected);
+  return html`<section class="split">
+    <div class="card tree">
+      <header class="filters"><input type="search" placeholder="Client, user or number" aria-label="Client, user or number" value=${text} onInput=${(event) => setText(event.target.value)} /></header>
+      <div class="rows"><table class="list">
+        <thead><tr><th>Client</th><th class="number">Holds</th><th class="number">Waits</th><th class="number" title="elements that end with the session">Ephemeral</th><th class="number" title="unless the client sends a heartbeat">Ends in</th></tr></thead>
+        <tbody>${found.slice(0, SHOWN).map(({ session: { session, name, user }, leases, waiting, ephemerals, remaining }) => html`
+          <tr key=${session} class=${session === selected ? 'selected' : ''} onClick=${() => select(session)}>
+            <td><button class="quiet" aria-pressed=${session === selected}>${name || `session ${session}`}</button>${user && html`<small>${user}</small>`}</td>
+            <td class="number">${count(leases)}</td><td class=${`number ${waiting ? 'warn' : ''}`}>${count(waiting)}</td><td class="number">${count(ephemerals)}</td>
+            <td class="number">${duration(Number(remaining ?? 0))}</td></tr>`)}</tbody></table></div>
+      <footer>${count(found.length)} ${found.length === 1 ? 'session' : 'sessions'}${found.length > SHOWN ? `, the first ${SHOWN} shown` : ''}${more ? html`, and more: <code>whatnot sessions</code>` : ''}${problem && html`<span class="bad">${problem}</span>`}</footer>
+    </div>
+    <aside class="card details">${selected
+      ? html`<h2>${chosen?.session.name || `session ${selected}`}</h2>
+        ${chosen || more ? html`<${Session} key=${selected} session=${selected} confirm=${confirm} />` : html`<p class="quiet">It has ended.</p>`}`
+      : html`<p class="quiet">Choose a session to see what it holds and waits for.</p>`}</aside>
+  </section>`;
+};

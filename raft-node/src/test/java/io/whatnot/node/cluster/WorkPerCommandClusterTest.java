@@ -1,0 +1,79 @@
+package io.whatnot.node.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whatnot.client.Namespace;
+import io.whatnot.client.NamespaceManager;
+import io.whatnot.core.protocol.v1.V1;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * What a command costs a leader in entries of the log and in context switches. Rates differ from machine to machine and from run to run;
+ * these hardly do, and show when batches fall apart or a thread is woken for each command.
+ */
+@Tag("cluster")
+@Timeout(120)
+final class WorkPerCommandClusterTest {
+    private static final int WORKERS = 64;
+    private static final long WARM_UP_SECONDS = 6;
+    private static final long SECONDS = 4;
+
+    private volatile boolean over;
+
+    @Test
+    void manyCommandsShareAnEntryAndFewWakeAThread(@TempDir Path folder) throws Exception {
+        try (ProcessCluster cluster = ProcessCluster.start(folder, 3)) {
+            int leader = cluster.awaitLeader();
+            try (NamespaceManager client = cluster.connect("workers")) {
+                Namespace namespace = client.namespace("shop");
+                List<CompletableFuture<Void>> workers = new ArrayList<>();
+                for (int worker = 0; worker < WORKERS; worker++) {
+                    workers.add(lockAgainAndAgain(namespace, "/worker-" + worker));
+                }
+                TimeUnit.SECONDS.sleep(WARM_UP_SECONDS);
+                V1.StatusReply before = cluster.status(leader).orElseThrow();
+                TimeUnit.SECONDS.sleep(SECONDS);
+                V1.StatusReply after = cluster.status(leader).orElseThrow();
+                over = true;
+                CompletableFuture.allOf(workers.toArray(CompletableFuture[]::new))
+                        .get(30, TimeUnit.SECONDS);
+
+                double commands = difference(before, after, "requests_applied");
+                assertThat(after.getRole()).isEqualTo("leader");
+                assertThat(commands).isGreaterThan(1_000);
+                System.out.printf(
+                        "%.0f commands, %.1f an entry, %.2f context switches each%n",
+                        commands,
+                        commands / difference(before, after, "entries_applied"),
+                        difference(before, after, "process_context_switches") / commands);
+                assertThat(commands / difference(before, after, "entries_applied"))
+                        .as("commands an entry")
+                        .isGreaterThan(4);
+                assertThat(difference(before, after, "process_context_switches") / commands)
+                        .as("context switches a command")
+                        .isLessThan(2);
+            }
+        }
+    }
+
+    private CompletableFuture<Void> lockAgainAndAgain(Namespace namespace, String path) {
+        return namespace
+                .lease(path)
+                .acquireAsync()
+                .thenCompose(lease -> lease.releaseAsync())
+                .thenCompose(released ->
+                        over ? CompletableFuture.completedFuture(null) : lockAgainAndAgain(namespace, path));
+    }
+
+    private static double difference(V1.StatusReply before, V1.StatusReply after, String counter) {
+        return after.getCountersOrThrow(counter) - before.getCountersOrThrow(counter);
+    }
+}

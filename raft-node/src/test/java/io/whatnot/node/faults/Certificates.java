@@ -1,0 +1,122 @@
+package io.whatnot.node.faults;
+
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
+import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.Tls;
+import io.whatnot.core.wire.GrpcWire;
+import io.whatnot.core.wire.TlsFiles;
+import io.whatnot.core.wire.TrialAuthority;
+import io.whatnot.node.net.PeerChannels;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The certificates of a run with TLS and access control: of the nodes, of the administrator who does all workloads but W9, and
+ * of one more user for each client.
+ */
+record Certificates(boolean secure) implements AutoCloseable {
+    private static final String PROPERTY = "faults.certificates";
+    private static final String ADMINISTRATOR = "admin";
+    private static final Duration VALID = Duration.ofDays(2);
+
+    /**
+     * Makes all of them, and has this process and those that it starts use them, until {@link #close}.
+     *
+     * @param secure false for none: the run is without TLS and access control
+     */
+    static Certificates use(boolean secure, Path folder, FaultyNetwork network) throws IOException {
+        if (secure) {
+            make(folder, network);
+            System.setProperty(PROPERTY, folder.toString());
+        }
+        return new Certificates(secure);
+    }
+
+    private static void make(Path folder, FaultyNetwork network) throws IOException {
+        TrialAuthority authority = TrialAuthority.in(folder);
+        List<String> hosts = new ArrayList<>();
+        for (int node = 0; node < network.nodes(); node++) {
+            hosts.add(FaultyNetwork.name(node));
+            hosts.add(network.clientListener(node).replaceFirst(":[0-9]+$", ""));
+        }
+        authority.issueForNodes("node", FaultyCluster.NAME, hosts, VALID);
+        authority.issueForClient(ADMINISTRATOR, VALID);
+        for (int client = network.nodes(); client < network.processes(); client++) {
+            authority.issueForClient(user("c" + (client - network.nodes() + 1)), VALID);
+        }
+    }
+
+    String summary() {
+        return secure ? "with TLS and access control" : "in plain text, without access control";
+    }
+
+    /** The user whose rights a client has come and go; all lives of the client share him. */
+    static String user(String client) {
+        return "worker-" + client.replaceFirst("-.*", "");
+    }
+
+    /** What a node is started with; nothing if there are none. */
+    static List<String> ofNode() {
+        if (!areUsed()) {
+            return List.of();
+        }
+        Path folder = Path.of(System.getProperty(PROPERTY));
+        return List.of(
+                "--tls.certificate=" + folder.resolve("node.pem"),
+                "--tls.key=" + folder.resolve("node.key"),
+                "--tls.authorities=" + folder.resolve("ca.pem"),
+                "--access.administrators=" + ADMINISTRATOR);
+    }
+
+    /** What a client's process is started with, so that it finds them; nothing if there are none. */
+    static List<String> ofClient() {
+        return areUsed() ? List.of("-D" + PROPERTY + "=" + System.getProperty(PROPERTY)) : List.of();
+    }
+
+    /** A way to the nodes for whoever looks at them as other nodes do. */
+    static GrpcWire wire() {
+        ChannelCredentials credentials = InsecureChannelCredentials.create();
+        if (areUsed()) {
+            Path folder = Path.of(System.getProperty(PROPERTY));
+            try (TlsFiles files =
+                    new TlsFiles(folder.resolve("node.pem"), folder.resolve("node.key"), folder.resolve("ca.pem"))) {
+                credentials = files.toNodes(FaultyCluster.NAME);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        ChannelCredentials used = credentials;
+        return new GrpcWire(endpoint -> PeerChannels.open(endpoint, used), PeerChannels::callingLoop);
+    }
+
+    /** Whether this process is to use certificates. */
+    static boolean areUsed() {
+        return !System.getProperty(PROPERTY, "").isEmpty();
+    }
+
+    @Override
+    public void close() {
+        System.clearProperty(PROPERTY);
+    }
+
+    /** A client of the administrator, if there are users; else of nobody. */
+    static NamespaceManager.Builder client() {
+        return client(ADMINISTRATOR);
+    }
+
+    /** A client of that user. */
+    static NamespaceManager.Builder client(String user) {
+        NamespaceManager.Builder builder = NamespaceManager.builder();
+        if (!areUsed()) {
+            return builder;
+        }
+        Path folder = Path.of(System.getProperty(PROPERTY));
+        return builder.tls(Tls.trusting(folder.resolve("ca.pem"))
+                .showing(folder.resolve(user + ".pem"), folder.resolve(user + ".key")));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.whatnot.node.raft.gossip;
+
+import org.jspecify.annotations.NullMarked;
