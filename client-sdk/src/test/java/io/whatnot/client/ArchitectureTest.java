@@ -262,6 +262,16 @@ final class ArchitectureTest {
         nobody("sleeps", calls(Thread.class, "sleep"));
     }
 
+    /** Spring Boot 3 replaces our version of Netty with 4.1. */
+    @Test
+    void eventLoopsNeedNoClassThatIsNewInNetty42() {
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("io\\.netty\\..*Io(EventLoop|Handler).*")
+                .check(SDK);
+    }
+
     @Test
     void nothingStaticChanges() {
         fields().that().areStatic().should().beFinal().check(SDK);

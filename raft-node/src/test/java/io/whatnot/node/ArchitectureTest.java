@@ -227,6 +227,16 @@ class ArchitectureTest {
 
     // ---- state and null
 
+    /** Spring Boot 3 replaces our version of Netty with 4.1. */
+    @Test
+    void eventLoopsNeedNoClassThatIsNewInNetty42() {
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("io\\.netty\\..*Io(EventLoop|Handler).*")
+                .check(CLASSES);
+    }
+
     @Test
     void nothingStaticChanges() {
         fields().that()

@@ -4,8 +4,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
@@ -21,18 +20,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes in so many connections and no more: one beyond is closed before anything is read from it, so that those that are
- * there notice nothing, and the process never runs out of descriptors.
+ * Accepts a limited number of connections. A connection over the limit is closed before anything is read from it. So existing
+ * connections are not affected, and the process never runs out of file descriptors.
  */
 public final class BoundedListener implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BoundedListener.class);
 
     private static final long WARN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** A connection that has said nothing for so long is asked whether it lives, and closed after as long again. */
+    /** A connection that is idle for this time gets a ping. It is closed if no answer comes in the same time. */
     private static final long KEEP_ALIVE_SECONDS = 5;
 
-    /** Whoever connects and does not begin to talk is closed after so long. */
+    /** A new connection is closed if it does not finish its handshake in this time. */
     private static final long HANDSHAKE_SECONDS_MAX = 10;
 
     private final String whose;
@@ -49,25 +48,24 @@ public final class BoundedListener implements AutoCloseable {
     private final EventLoopGroup workers;
 
     /**
-     * Nothing yet.
+     * Creates the event loops. It does not bind a port.
      *
      * @param whose whose connections these are, for logs and threads' names
      * @param connectionsMax the most connections at once
      * @param connectionsMaxOfAddress the most from one address
-     * @param refused told of each that was closed for being one too many
+     * @param refused called for each connection that is over the limit
      */
+    @SuppressWarnings("deprecation") // Spring Boot 3 brings Netty 4.1, which has only NioEventLoopGroup
     public BoundedListener(String whose, int connectionsMax, int connectionsMaxOfAddress, Runnable refused) {
         this.whose = whose;
         this.connectionsMaxOfAddress = connectionsMaxOfAddress;
         this.connectionsMax = connectionsMax;
         this.refused = refused;
-        this.acceptors = new MultiThreadIoEventLoopGroup(
-                1, new DefaultThreadFactory("whatnot-" + whose + "-accept", true), NioIoHandler.newFactory());
-        this.workers = new MultiThreadIoEventLoopGroup(
-                0, new DefaultThreadFactory("whatnot-" + whose + "-io", true), NioIoHandler.newFactory());
+        this.acceptors = new NioEventLoopGroup(1, new DefaultThreadFactory("whatnot-" + whose + "-accept", true));
+        this.workers = new NioEventLoopGroup(0, new DefaultThreadFactory("whatnot-" + whose + "-io", true));
     }
 
-    /** Has a server listen by this, and ask those that are silent whether they are there. */
+    /** Makes a gRPC server use this listener and ping idle connections. */
     public NettyServerBuilder listen(NettyServerBuilder server) {
         return server.channelFactory(Acceptor::new)
                 .bossEventLoopGroup(acceptors)
@@ -79,7 +77,7 @@ public final class BoundedListener implements AutoCloseable {
                 .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** A server of another protocol than gRPC's that listens by this. */
+    /** A Netty server that uses this listener, for protocols other than gRPC. */
     public ServerBootstrap bootstrap() {
         return new ServerBootstrap().channelFactory(Acceptor::new).group(acceptors, workers);
     }
@@ -97,14 +95,14 @@ public final class BoundedListener implements AutoCloseable {
         }
     }
 
-    /** Lets go of its threads; to be called when its server is closed. */
+    /** Stops the threads. Call it after the server is closed. */
     @Override
     public void close() {
         acceptors.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         workers.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 
-    /** Whether one more is let in. */
+    /** Whether the limits allow this connection. */
     private boolean admits(Channel channel) {
         SocketAddress remote = channel.remoteAddress();
         if (remote == null) { // gone already

@@ -1,8 +1,7 @@
 package io.whatnot.client.internal.wire;
 
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -25,10 +24,10 @@ final class SharedEventLoops {
     private @Nullable EventLoopGroup group;
 
     /** To be followed by {@link #release}, once. */
+    @SuppressWarnings("deprecation") // Spring Boot 3 brings Netty 4.1, which has only NioEventLoopGroup
     synchronized EventLoopGroup acquire() {
         if (users++ == 0) {
-            group = new MultiThreadIoEventLoopGroup(
-                    0, new DefaultThreadFactory("whatnot-client-io", true), NioIoHandler.newFactory());
+            group = new NioEventLoopGroup(0, new DefaultThreadFactory("whatnot-client-io", true));
         }
         return Objects.requireNonNull(group);
     }
