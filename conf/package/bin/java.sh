@@ -76,14 +76,21 @@ unless_given() {
   esac
 }
 
-# exec_node CLASS_PATH ARGUMENT...: this process becomes a node. WHATNOT_NODE_OPTS has more options for Java.
+# aot_cache HOME: the file of the AOT cache for the nodes of the package in HOME; see bin/prepare. Its name depends on the JDK and the jars, so that a node
+# never runs cached classes of another version.
+aot_cache() {
+  echo "$1/node-$({ jdk_version && cat "$java" "$1"/lib/whatnot-*.jar && LC_ALL=C ls "$1/lib"; } | cksum | cut -d' ' -f1).aot"
+}
+
+# exec_node CLASS_PATH ARGUMENT...: this process becomes a node. WHATNOT_NODE_OPTS has more options for Java. $archive_flag can have the option for an
+# archive of classes.
 exec_node() {
   jars=$1
   shift
   flags=$(jvm_flags) || exit 1
   # shellcheck disable=SC2046,SC2086 # flags are words
   exec "$java" $flags $(unless_given "$(node_heap)" "$(collector)" "${WHATNOT_NODE_OPTS:-}") -XX:+ExitOnOutOfMemoryError \
-    -Dio.netty.allocator.type=pooled \
+    -Dio.netty.allocator.type=pooled ${archive_flag:+"$archive_flag"} \
     ${WHATNOT_LOG_CONFIG:+-Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider -Dslf4j.internal.verbosity=WARN "-Dlogback.configurationFile=$WHATNOT_LOG_CONFIG"} \
     ${WHATNOT_NODE_OPTS:-} -cp "$jars" io.whatnot.node.NodeMain "$@"
 }

@@ -119,13 +119,17 @@ final class PackageTest {
         String whatnot = program("whatnot").toString();
         Ran prepared = run(SMALL, program("prepare").toString());
         assertThat(prepared.code).as(prepared.out).isEqualTo(DONE);
-        assertThat(prepared.out).endsWith("Done: commands start faster now.\n");
+        assertThat(prepared.out).endsWith("Done: commands and nodes start faster now.\n");
         assertThat(unpacked.resolve("classes.jsa")).isNotEmptyFile();
 
         Map<String, String> strict =
                 Map.of("WHATNOT_CLI_OPTS", "-Xmx128m -Xshare:on"); // fails if the archive does not fit
 
         assertThat(run(strict, whatnot, "--version").out).matches("whatnot .*\n");
+
+        Map<String, String> verbose = Map.of("WHATNOT_NODE_OPTS", "-Xmx128m -Xlog:class+load");
+        assertThat(run(verbose, program("whatnot-node").toString(), "--help").out)
+                .contains("io.whatnot.node.NodeMain source: shared objects file");
     }
 
     @Test
@@ -243,7 +247,7 @@ final class PackageTest {
         Process process =
                 process(environment, command).redirectOutput(output.toFile()).start();
         try {
-            assertThat(process.waitFor(40, TimeUnit.SECONDS))
+            assertThat(process.waitFor(120, TimeUnit.SECONDS))
                     .as("%s ends", String.join(" ", command))
                     .isTrue();
             return new Ran(process.exitValue(), Files.readString(output));
