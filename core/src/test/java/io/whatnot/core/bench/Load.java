@@ -18,6 +18,8 @@ import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Log entries as a busy cluster has them, each with 64 requests of 16 sessions, and a state machine that applies them.
@@ -106,6 +108,11 @@ public final class Load {
 
     /** Makes the entries of one kind. */
     public Load(Kind kind) {
+        this(kind, ELEMENTS);
+    }
+
+    /** Makes the entries of one kind, for a state with this number of elements, which is a multiple of 1,000. */
+    Load(Kind kind, int elements) {
         List<ByteString> opens = new ArrayList<>();
         for (int i = 0; i < SESSIONS; i++) {
             SessionCommand open = new SessionCommand.Open(new Secret(1, i + 1), HOUR, "client-" + i);
@@ -114,11 +121,9 @@ public final class Load {
         for (Result opened : apply(entry(opens))) {
             clients.add(new Client(((Result.Opened) opened).session()));
         }
-        List<ByteString> puts = new ArrayList<>();
-        for (int i = 0; i < ELEMENTS; i++) {
-            puts.add(put(i));
+        for (int first = 0; first < elements; first += ELEMENTS) {
+            apply(entry(IntStream.range(first, first + ELEMENTS).mapToObj(this::put).toList()));
         }
-        apply(entry(puts));
         if (kind == Kind.HAND_OVER) {
             handOver();
         } else {
@@ -202,9 +207,15 @@ public final class Load {
 
     /** Decodes and applies all entries, on the state that is there before the first. */
     public void run() {
+        run(state -> {});
+    }
+
+    /** Like {@link #run()}, and passes the state after each entry to the observer. */
+    void run(Consumer<State> observer) {
         machine.restore(start);
         for (ByteString entry : entries) {
             apply(entry);
+            observer.accept(machine.state());
         }
     }
 
