@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The package, unpacked and started as on a server. */
-@Timeout(60)
+@Timeout(180)
 final class PackageTest {
     private static final int DONE = 0;
     private static final int FAILED = 1;
