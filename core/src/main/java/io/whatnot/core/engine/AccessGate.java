@@ -3,21 +3,24 @@ package io.whatnot.core.engine;
 import io.whatnot.core.state.State;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps everybody out of a node whose settings ask for access control, until that has begun: before, the state knows no users. */
+/**
+ * Refuses all clients until access control has started, if this node's settings enable it. Before that, the state has
+ * no users.
+ */
 public final class AccessGate {
     private volatile @Nullable AccessMemory memory;
 
-    /** From now on the cluster is to have access control. */
+    /** Requires access control for the cluster from now on. */
     void require(AccessMemory remembered) {
         memory = remembered;
     }
 
-    /** What access control is to begin with; null if this node's settings don't ask for it. */
+    /** The source of the initial users and roles; null if this node's settings do not enable access control. */
     public @Nullable AccessMemory memory() {
         return memory;
     }
 
-    /** Whether nobody is to be served yet. */
+    /** Whether clients must be refused because access control is required but has not started. */
     public boolean isClosed(State state) {
         return memory != null && !state.access().isOn();
     }

@@ -4,13 +4,13 @@ import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.state.access.Access;
 
 /**
- * What a node with access control keeps of users and roles beside the replicated state. The state may be lost with the memory of a
- * majority; nobody wants to lose the users with it.
+ * A node's copy of users and roles, kept outside the replicated state. It preserves the users when a majority of the
+ * nodes lose their state.
  */
 public interface AccessMemory {
-    /** What access control is to begin with, if this node leads when it does: what it remembers, or what its settings say. */
+    /** The command with which this node, as leader, starts access control; built from its copy or its settings. */
     ClusterCommand.BeginAccess beginning();
 
-    /** Users or roles were changed. Called where entries are applied: must not block. */
+    /** Called on the apply thread when users or roles have changed. Must not block. */
     void changed(Access access);
 }

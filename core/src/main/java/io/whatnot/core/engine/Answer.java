@@ -9,23 +9,23 @@ import io.whatnot.core.model.UnsupportedException;
 import io.whatnot.core.state.State;
 
 /**
- * What a call is answered with.
+ * The answer to a call.
  *
  * @param result the result
- * @param timeMillis cluster time that is surely not before the receipt of the call; 0 if the answer proves none
+ * @param timeMillis a cluster time no earlier than the receipt of the call; 0 if the answer cannot guarantee one
  * @param notProposed whether the call was refused before it reached the log
  */
 public record Answer(Result result, long timeMillis, boolean notProposed) {
-    /** Who waits for an answer; told once, by any thread, and must not block. */
+    /** Receives an answer. Called once, on any thread; must not block. */
     public interface Sink {
         void answer(Answer answer);
 
-        /** The trace that the request belongs to, for those it is passed on to; empty if it is not traced. */
+        /** The trace context to pass on when the request is forwarded; empty if the request is not traced. */
         default String trace() {
             return "";
         }
 
-        /** Whether anybody is still there to be told; else the answer need not be made. */
+        /** Whether the caller is still waiting. If not, the answer need not be computed. */
         default boolean isWanted() {
             return true;
         }
@@ -39,18 +39,18 @@ public record Answer(Result result, long timeMillis, boolean notProposed) {
         return new Answer(new Refused(ErrorCode.RATE_LIMITED, message, new Detail.RetryAfter(millis)), 0, true);
     }
 
-    /** Nothing is served yet, for nobody knows who may do what. */
+    /** Refuses a call because access control is configured but has not started yet. */
     public static Answer accessAwaited() {
         return refusedBeforeTheLog(
                 ErrorCode.UNAVAILABLE, "access control is configured, but has not started yet; try again");
     }
 
-    /** Nobody knows whether it has reached the log. */
+    /** Reports an unknown outcome: the request may or may not have reached the log. */
     public static Answer unknown(String message) {
         return new Answer(new Refused(ErrorCode.UNAVAILABLE, message), 0, false);
     }
 
-    /** The refusal of what breaks a rule of the model. */
+    /** The refusal for a request that breaks a rule of the model. */
     public static Refused refusal(IllegalArgumentException broken) {
         ErrorCode code = broken instanceof PathException
                 ? ErrorCode.INVALID_PATH
@@ -58,7 +58,7 @@ public record Answer(Result result, long timeMillis, boolean notProposed) {
         return new Refused(code, String.valueOf(broken.getMessage()));
     }
 
-    /** About a session that is not in this node's state, for it has ended or is not there yet. */
+    /** Refuses a call whose session is not in this node's state, because it has ended or does not exist yet. */
     public static Answer unknownSession(State state, long session) {
         if (session > state.revision()) {
             return notKnownYet(session);
@@ -70,7 +70,7 @@ public record Answer(Result result, long timeMillis, boolean notProposed) {
                         "there is no session " + session + ": it was closed, it ran out, or never was");
     }
 
-    /** About a session that this node has not come to yet. */
+    /** Refuses a call because this node has not yet applied the entry that opened the session. */
     public static Answer notKnownYet(long session) {
         return refusedBeforeTheLog(ErrorCode.UNAVAILABLE, "this node does not know session " + session + " yet");
     }

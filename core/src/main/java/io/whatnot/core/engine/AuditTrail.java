@@ -15,39 +15,39 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Tells who did what: every change that this node applies, every request that was refused when it was applied, and who was kept out of
- * this node. Heartbeats and renewals are left out. Values, passwords and secrets are never told.
+ * Records who did what: every change that this node applies, every request refused when applied, and every client
+ * denied access to this node. Heartbeats and renewals are omitted. Values, passwords and secrets are never recorded.
  *
- * <p>Records are made and taken off the thread that applies. {@link #BATCHES_MAX} entries may wait for that; what comes while as many do is
- * left out, and how many records that were is told where they are missing.
+ * <p>Records are built and written outside the apply thread. Up to {@link #BATCHES_MAX} entries can be queued. Further
+ * entries are dropped, and a record reports how many records are missing.
  */
 public final class AuditTrail {
-    /** The most entries that wait to be told. */
+    /** The maximum number of queued entries. */
     static final int BATCHES_MAX = 10_000;
 
     private final Consumer<List<AuditRecord>> records;
     private final Backlog backlog;
 
     /**
-     * @param executor where records are made; runs one thing after the other
-     * @param records where they go, all of an entry at once
+     * @param executor builds the records; must run tasks sequentially
+     * @param records receives all records of an entry in one call
      */
     public AuditTrail(Executor executor, Consumer<List<AuditRecord>> records) {
         this.records = records;
         this.backlog = new Backlog(executor, BATCHES_MAX, missing -> records.accept(List.of(leftOut(missing))));
     }
 
-    /** Something happened at this node that is not in the log. Never waits. */
+    /** Records a local event that is not in the log. Never blocks. */
     public void tell(AuditRecord record) {
         backlog.add(1, () -> records.accept(List.of(record)));
     }
 
-    /** An entry was applied. Never waits; false if too many wait to be told, and this one is left out. */
+    /** Records an applied entry. Never blocks; returns false if the queue is full and the entry is dropped. */
     boolean applied(Entry entry, Applied applied) {
         return applied.actors().isEmpty() || backlog.add(applied.actors().size(), () -> tell(entry, applied));
     }
 
-    /** Records are not told. How many is said where they are missing. */
+    /** Counts dropped records, so that the trail reports how many are missing. */
     public void leaveOut(int count) {
         backlog.leaveOut(count);
     }

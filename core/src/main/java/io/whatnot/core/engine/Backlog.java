@@ -5,7 +5,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
-/** Has things told elsewhere, later and in order. Only so many may wait; what is more is left out, and how much that was is told where it is missing. */
+/**
+ * A bounded queue of tasks that write records asynchronously and in order. When full, it drops new tasks and reports
+ * the number of dropped records.
+ */
 final class Backlog {
     private final Executor executor;
     private final int tasksMax;
@@ -14,11 +17,11 @@ final class Backlog {
     private final AtomicLong leftOut = new AtomicLong();
 
     /**
-     * Nothing waits yet.
+     * Creates an empty backlog.
      *
-     * @param executor runs one thing after the other
-     * @param tasksMax the most tasks that may wait
-     * @param missing told how many things were left out, before the next task
+     * @param executor must run tasks sequentially
+     * @param tasksMax the maximum number of queued tasks
+     * @param missing receives the number of dropped records before the next task runs
      */
     Backlog(Executor executor, int tasksMax, LongConsumer missing) {
         this.executor = executor;
@@ -26,7 +29,7 @@ final class Backlog {
         this.missing = missing;
     }
 
-    /** Has a task run that tells so many things. Never waits; false if too many tasks do, and this one is left out. */
+    /** Queues a task that writes {@code things} records. Never blocks; if full, drops the task and returns false. */
     boolean add(int things, Runnable task) {
         if (pending.incrementAndGet() > tasksMax) {
             pending.decrementAndGet();
@@ -37,7 +40,7 @@ final class Backlog {
         return true;
     }
 
-    /** So many things will not be told. */
+    /** Adds to the number of dropped records. */
     void leaveOut(int things) {
         leftOut.addAndGet(things);
     }

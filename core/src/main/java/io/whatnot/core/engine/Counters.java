@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What this node has counted since it started; for its status, and for whoever asks why. */
+/** This node's counters since it started, for status reports and troubleshooting. */
 public final class Counters {
-    /** What is counted, besides refusals by their code. */
+    /** The counters, apart from refusals, which are counted by error code. */
     public enum Counter {
         ENTRIES_APPLIED,
         REQUESTS_APPLIED,
@@ -40,22 +40,22 @@ public final class Counters {
         }
     }
 
-    @SuppressWarnings("NullAway") // there is one for each
+    @SuppressWarnings("NullAway") // the map has every key
     public void count(Counter counter) {
         counters.get(counter).increment();
     }
 
-    @SuppressWarnings("NullAway") // there is one for each
+    @SuppressWarnings("NullAway") // the map has every key
     public void add(Counter counter, long count) {
         counters.get(counter).add(count);
     }
 
-    @SuppressWarnings("NullAway") // there is one for each
+    @SuppressWarnings("NullAway") // the map has every key
     public void countRefusal(ErrorCode code) {
         refusals.get(code).increment();
     }
 
-    /** Everything counted, by a name in lower case; refusals as {@code refused_code}, if there were any. */
+    /** All counters by lower-case name. Refusals appear as {@code refused_code}, and only if not zero. */
     public Map<String, Long> all() {
         Map<String, Long> all = new TreeMap<>();
         counters.forEach((counter, sum) -> all.put(counter.name().toLowerCase(java.util.Locale.ROOT), sum.sum()));

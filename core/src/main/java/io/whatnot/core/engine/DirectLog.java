@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log of one process: what is appended is applied, by whichever thread finds nobody applying. It keeps nothing, so
- * the state lives as long as the process.
+ * A single-process log. The appending thread applies the entry, unless another thread is already applying. Nothing is
+ * stored, so the state lives only as long as the process.
  */
 public final class DirectLog implements ReplicatedLog {
     private record Appended(ByteString entry, Context context) {}
@@ -35,7 +35,7 @@ public final class DirectLog implements ReplicatedLog {
         this.reforming = reforming;
     }
 
-    /** The log of the same cluster after it has lost its memory: empty, and the next term begins a new epoch. */
+    /** The log of the same cluster after it has lost its state: empty, and the next term begins a new epoch. */
     public DirectLog afterLossOfMemory() {
         return new DirectLog(term + 1, new Reforming(longestTtlMillis));
     }
@@ -98,7 +98,7 @@ public final class DirectLog implements ReplicatedLog {
 
     @Override
     public void askLevels(Consumer<List<NodeLevel>> told) {
-        told.accept(List.of()); // nobody else
+        told.accept(List.of()); // there are no other nodes
     }
 
     @Override

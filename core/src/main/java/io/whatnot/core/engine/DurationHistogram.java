@@ -13,11 +13,11 @@ public final class DurationHistogram {
     private final LongAdder sumMicros = new LongAdder();
 
     /**
-     * An empty one.
+     * Creates an empty histogram.
      *
      * @param firstMicros the upper bound of the first bucket
      * @param factorBits each bound is {@code 1 << factorBits} times the one before
-     * @param bounds how many there are; one more bucket is for everything longer
+     * @param bounds the number of bounds; one extra bucket counts all longer durations
      */
     DurationHistogram(long firstMicros, int factorBits, int bounds) {
         this.firstMicros = firstMicros;

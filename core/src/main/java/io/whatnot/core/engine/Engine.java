@@ -44,26 +44,26 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node but for its transport and its consensus: the state machine between a log and the streams of clients.
+ * A node without its transport and consensus: connects the state machine to a log and to client streams.
  *
- * <p>The way of a request: {@link ControlHub} takes it in; {@link RequestHandler} checks it and, on a follower, passes it
- * on by {@link LeaderLink}; on the leader {@link Proposer} puts it into an entry; the log brings the entry to {@link #applied} on every node,
- * where the state machine carries it out. From there the answer goes back to where it came from, pushes go to the
- * sessions attached here, and events to {@link WatchHub}. Reads are {@link Reader}'s.
+ * <p>{@link ControlHub} receives a request. {@link RequestHandler} checks it and, on a follower, forwards it through
+ * {@link LeaderLink}. On the leader, {@link Proposer} puts it into an entry. On every node, the log passes the entry to
+ * {@link #applied}, where the state machine executes it. The answer then goes to the caller, pushes go to the sessions
+ * attached to this node, and events go to {@link WatchHub}. {@link Reader} handles reads.
  */
 public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     /**
-     * What an engine has to know.
+     * The configuration of an engine.
      *
-     * @param clusterName the cluster's name; clients that want another are refused
+     * @param clusterName the cluster's name; clients that expect a different name are refused
      * @param endpoint where clients reach this node
-     * @param electionTimeoutMillis of the log
-     * @param levelMax the newest feature level that it supports, to be as older software is; see {@link FeatureLevel}
-     * @param historyEventsMax the most events of a namespace that it keeps for watchers
+     * @param electionTimeoutMillis the log's election timeout
+     * @param levelMax the newest supported {@link FeatureLevel}; a lower value emulates older software
+     * @param historyEventsMax the maximum number of events kept for watchers, per namespace
      */
     public record Options(
             String clusterName, String endpoint, long electionTimeoutMillis, int levelMax, int historyEventsMax) {
-        /** Those of this software, with as much history as usual. */
+        /** Creates options with the newest feature level and the default history size. */
         public Options(String clusterName, String endpoint, long electionTimeoutMillis) {
             this(
                     clusterName,
@@ -73,12 +73,12 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                     Histories.Bounds.DEFAULT.eventsMax());
         }
 
-        /** As software of that level. */
+        /** Returns a copy that supports feature levels only up to {@code newest}. */
         public Options withLevelMax(int newest) {
             return new Options(clusterName, endpoint, electionTimeoutMillis, newest, historyEventsMax);
         }
 
-        /** With that much history. */
+        /** Returns a copy with the given history size. */
         public Options withHistoryEventsMax(int events) {
             return new Options(clusterName, endpoint, electionTimeoutMillis, levelMax, events);
         }
@@ -109,9 +109,9 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     private volatile long appliedIndex;
 
     /**
-     * An engine that does nothing yet.
+     * Creates an engine, which is idle until {@link #start} is called.
      *
-     * @param log what it appends to and applies from
+     * @param log the log that the engine appends to and applies entries from
      * @param scheduler its clock and timer
      * @param reads where queries are answered
      * @param watches where watchers are served
@@ -162,35 +162,35 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 watches);
     }
 
-    /** Has every step of every queue told there. To be called before {@link #start}. */
+    /** Sets the log that records every change to a lock queue. Call before {@link #start}. */
     public void logQueues(QueueLog to) {
         queueLog = to;
     }
 
-    /** Tells who does what. To be called before {@link #start}. Nothing is told without access control. */
+    /** Sets the audit trail. Call before {@link #start}. Nothing is recorded without access control. */
     public void audit(AuditTrail to) {
         auditTrail = to;
     }
 
-    /** Has requests traced whose clients ask for it. */
+    /** Enables tracing for requests whose clients ask for it. */
     public void trace(Tracing to) {
         controlHub.trace(to);
     }
 
     /**
-     * The cluster is to have access control: this node serves nobody before that has begun, and begins it if it leads. To be called
-     * before {@link #start}.
+     * Requires access control. This node serves no client until access control has started, and starts it if it is the
+     * leader. Call before {@link #start}.
      */
     public void controlAccess(AccessMemory memory) {
         accessGate.require(memory);
     }
 
-    /** Plants a bug beside the state machine, for a test. To be called before {@link #start}. */
+    /** Injects a fault into the observers of the state machine, for tests. Call before {@link #start}. */
     public void plant(ObserverFault fault) {
         observers = new Observers(counters, fault);
     }
 
-    /** Begins to apply, and to answer. */
+    /** Starts applying entries and answering calls. */
     public void start() {
         log.start(this);
         catchUp.start();
@@ -216,27 +216,27 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         return new FirstFrameTimeout<>(watchHub.open(stream, peer), stream, scheduler, counters);
     }
 
-    /** What clients have not read, to be counted also by those who answer without a stream of this engine. */
+    /** Tracks the bytes that clients have not read. Code that answers outside this engine's streams must use it too. */
     public UnreadBytes unread() {
         return unread;
     }
 
-    /** A client was turned away by the transport, for there are as many as may be. */
+    /** Counts a client that the transport refused because the connection limit was reached. */
     public void connectionRefused() {
         counters.count(Counter.CONNECTIONS_REFUSED);
     }
 
-    /** A client's stream was ended by the transport, for what came by it was no frame, or too large for one. */
+    /** Counts a stream that the transport closed because of a malformed or oversized frame. */
     public void streamBroken() {
         counters.count(Counter.STREAMS_BROKEN);
     }
 
-    /** A call was refused, for it did not show who calls. */
+    /** Counts a call that was refused because it was not authenticated. */
     public void callRefused() {
         counters.count(Counter.CALLS_UNAUTHENTICATED);
     }
 
-    /** Somebody tried to log in with a wrong name or password, or too often. */
+    /** Counts a login that was refused for a wrong name or password, or for too many attempts. */
     public void loginRefused() {
         counters.count(Counter.LOGINS_REFUSED);
     }
@@ -246,7 +246,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         return controlHub.connectionCount();
     }
 
-    /** What this node knows of itself; its members are for whoever knows them to add. */
+    /** This node's status, without the cluster members, which the caller must add. */
     public V1.StatusReply.Builder status() {
         State state = machine.state();
         V1.Leader leader = controlHub.leader();
@@ -286,12 +286,12 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 .putCounters("heap_bytes_max", jvm.maxMemory());
     }
 
-    /** What became of the requests that this node has put into the log. */
+    /** Statistics of the requests that this node has proposed. */
     public RequestStatistics requests() {
         return requests;
     }
 
-    /** What keeps this node from serving clients now, for people; empty if nothing does. */
+    /** A human-readable reason why this node cannot serve clients now; empty if it can. */
     public Optional<String> problem() {
         if (!catchUp.has(0)) {
             return Optional.of("it has started and has not caught up with the other nodes yet");
@@ -304,7 +304,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 : Optional.empty();
     }
 
-    /** The state as it is here. */
+    /** This node's current state. */
     public State state() {
         return machine.state();
     }
@@ -313,7 +313,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
 
     @Override
     public void applied(long index, ByteString entry, ReplicatedLog.@Nullable Context context) {
-        // The leader has decoded the requests when they came. What it applies equals what the others decode.
+        // The leader decoded the requests on receipt. Its entry equals the entry that the other nodes decode.
         Entry decoded = context instanceof Proposer.Batch own ? own.entry() : decode(index, entry);
         Applied applied = machine.apply(decoded);
         appliedIndex = index;
@@ -336,7 +336,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         controlHub.sendReplies();
         if (context instanceof Proposer.Batch batch) {
             Runnable count = () -> requests.applied(decoded.requests(), applied, batch.ageNanos());
-            observers.tell(Observer.STATISTICS, index, applied, count, () -> {}); // what was not counted stays so
+            observers.tell(Observer.STATISTICS, index, applied, count, () -> {}); // missed counts stay lost
         }
         QueueLog steps = queueLog;
         if (steps != null) {
@@ -394,7 +394,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         }
     }
 
-    /** Tells those who need to know only what the state is now. */
+    /** Notifies the observers that need only the current state. */
     private void tellOfState(long index, Applied applied, State state) {
         Runnable reads = () -> catchUp.applied(state);
         Runnable deadlines = () -> ticker.applied(state.nextDeadlineMillis());
@@ -414,7 +414,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         return activation.isServing();
     }
 
-    /** Everybody may come, in that term. */
+    /** Starts serving clients as the leader of the given term. */
     private void serve(long term) {
         State state = machine.state();
         catchUp.done(); // a leader has applied all earlier entries
@@ -467,7 +467,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         }
     }
 
-    /** Stops; what is under way is not answered any more. */
+    /** Stops the engine. Calls in flight are not answered. */
     @Override
     public void close() {
         catchUp.close();

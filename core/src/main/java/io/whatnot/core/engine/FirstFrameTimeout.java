@@ -7,8 +7,8 @@ import io.whatnot.core.wire.FrameStream;
 import io.whatnot.core.wire.StreamFailure;
 
 /**
- * Ends a stream whose client opens it and says nothing: until it has said hello nobody knows whose it is, and it is not to
- * hold a connection for ever.
+ * Closes a stream if its client sends no first frame in time. A client that has not identified itself with a hello must
+ * not hold a connection forever.
  *
  * @param <T> the client's frames
  */

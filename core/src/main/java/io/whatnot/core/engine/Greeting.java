@@ -10,11 +10,11 @@ import io.whatnot.core.wire.Peer;
 import io.whatnot.core.wire.StreamFailure;
 import org.jspecify.annotations.Nullable;
 
-/** The rule about the first frame of a stream: it says hello, and to the right cluster. */
+/** Checks that the first frame of a stream contains a hello for this cluster. */
 public final class Greeting {
     private Greeting() {}
 
-    /** Whether the stream may go on; else it is ended, and the client told why. */
+    /** Returns true if the hello is valid. Otherwise closes the stream and sends the reason to the client. */
     public static boolean accept(
             boolean present, V1.Hello hello, String clusterName, FrameStream<?> stream, Counters counters) {
         if (present && (hello.getCluster().isEmpty() || hello.getCluster().equals(clusterName))) {
@@ -32,8 +32,8 @@ public final class Greeting {
     }
 
     /**
-     * Why a stream is to end whose client has shown what does not count any more; null if it counts. The client can open another with a
-     * new token.
+     * The failure to close a stream with if its client's credentials are no longer valid; null if they are valid. The
+     * client can reconnect with a new token.
      */
     public static @Nullable StreamFailure expiry(Peer peer, Scheduler clock, State state) {
         if (peer.passwordSince() != 0) {

@@ -1,10 +1,10 @@
 package io.whatnot.core.engine;
 
 /**
- * How a node shares out its heap. What is bounded by a part of the heap can't fill it, whatever size it has. The parts are a
- * little more than three quarters; the rest is for connections, what is under way, and the garbage collector.
+ * Divides a node's heap among its uses. Limits scale with the heap, so no single use can fill it. The shares add up to
+ * a little over three quarters; the rest is for connections, requests in flight and the garbage collector.
  *
- * @param heapBytes the most that the heap may become
+ * @param heapBytes the maximum heap size
  */
 public record HeapBudget(long heapBytes) {
     private static final long MIB = 1 << 20;
@@ -14,20 +14,23 @@ public record HeapBudget(long heapBytes) {
     private static final long WAITING_BYTES_MAX = 64 * MIB;
     private static final long SNAPSHOT_BYTES_MIN = 1 << 16;
 
-    /** What a node takes when it is empty. */
+    /** The heap usage of an empty node. */
     private static final long BASE_BYTES = 32 * MIB;
 
-    /** That of this process. */
+    /** The budget of this process. */
     public static HeapBudget own() {
         return new HeapBudget(Runtime.getRuntime().maxMemory());
     }
 
-    /** After so many bytes in the log a snapshot is made. */
+    /** The number of log bytes after which a snapshot is taken. */
     public long snapshotBytes() {
         return Math.max(SNAPSHOT_BYTES_MIN, Math.min(SNAPSHOT_BYTES_MAX, heapBytes / 32));
     }
 
-    /** The most bytes in the log, with snapshots made after so many: three times as many at least, for those that overlap. */
+    /**
+     * The maximum log size in bytes. Up to a fixed cap, it is at least three times {@code snapshotBytes}, to allow for
+     * overlapping snapshots.
+     */
     public long logBytes(long snapshotBytes) {
         return Math.min(LOG_BYTES_MAX, Math.max(heapBytes / 8, 3 * snapshotBytes));
     }
@@ -47,13 +50,13 @@ public record HeapBudget(long heapBytes) {
         return heapBytes / 16;
     }
 
-    /** What the state gets in any case. If that is all it gets, the heap is too small for what else is set. */
+    /** The minimum share of the state. If the state gets only this, the heap is too small for the other settings. */
     public long leastStateBytes() {
         return heapBytes / 8;
     }
 
     /**
-     * The most bytes that the state may take, as it counts them.
+     * The maximum size of the state in bytes, by the state's own accounting.
      *
      * @param logBytes the most bytes of the log that are in the heap; 0 if it is on disk
      */

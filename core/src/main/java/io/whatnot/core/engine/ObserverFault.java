@@ -2,19 +2,17 @@ package io.whatnot.core.engine;
 
 import io.whatnot.core.state.Applied;
 
-/**
- * A bug that a test plants in the parts of a node that are told of applied entries; see {@link Engine#plant}.
- */
+/** A fault that a test injects into the observers of applied entries; see {@link Engine#plant}. */
 @FunctionalInterface
 public interface ObserverFault {
-    /** No bug. */
+    /** No fault. */
     ObserverFault NONE = (observer, applied) -> {};
 
     /**
-     * Called before a part is told of an entry.
+     * Called before an observer is notified of an entry.
      *
-     * @param observer the name of the part, in lower case
-     * @throws RuntimeException if the part is to fail at this entry
+     * @param observer the name of the observer, in lower case
+     * @throws RuntimeException to make the observer fail at this entry
      */
     void before(String observer, Applied applied);
 }

@@ -9,20 +9,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the parts of a node that an entry was applied, each by itself. They run beside the state machine: an exception in
- * one of them is a bug of that part and changes no state. All nodes would throw it at the same entry, and after a restart
- * again, so it must stop neither the node nor the other parts.
+ * Notifies a node's observers of applied entries and isolates their failures. Observers run outside the state machine:
+ * an exception is a bug in that observer and changes no state. All nodes would throw it at the same entry, and again
+ * after a restart, so it must stop neither the node nor the other observers.
  *
- * <p>The part that threw has missed the entry, or half of it. So it recovers: it starts again from the state as it is now.
- * If that fails too, it is tried again with each further entry, and the part is told nothing else until then.
+ * <p>An observer that threw has missed all or part of the entry, so it recovers from the current state. If recovery
+ * fails too, it is retried at each later entry. The observer gets no notifications until it has recovered.
  *
- * <p>Errors of the machine, such as an OutOfMemoryError, are not caught. A StackOverflowError is: a part that is called
- * again starts from the state, so what it left half done does not matter.
+ * <p>JVM errors such as OutOfMemoryError are not caught. StackOverflowError is caught: the observer recovers from the
+ * state, so its unfinished work does not matter.
  */
 final class Observers {
     private static final Logger LOG = LoggerFactory.getLogger(Observers.class);
 
-    /** A part that is told of entries. */
+    /** A component that is notified of applied entries. */
     enum Observer {
         WATCHES,
         ANSWERS,
@@ -46,10 +46,10 @@ final class Observers {
     }
 
     /**
-     * Tells one observer of an entry.
+     * Notifies one observer of an entry.
      *
-     * @param tell tells it
-     * @param recover has it start again from the state after this entry
+     * @param tell notifies the observer
+     * @param recover restarts the observer from the state after this entry
      */
     void tell(Observer observer, long index, Applied applied, Runnable tell, Runnable recover) {
         if (!failed.contains(observer)) {
@@ -65,7 +65,7 @@ final class Observers {
         recover(observer, index, recover);
     }
 
-    /** Has an observer start again from the state after that entry. */
+    /** Restarts an observer from the state after the entry at {@code index}. */
     void recover(Observer observer, long index, Runnable recover) {
         try {
             recover.run();

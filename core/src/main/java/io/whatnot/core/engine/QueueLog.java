@@ -18,24 +18,23 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells every step of every queue as this node applies it: who waits, where and behind whom, who is granted, refused,
- * cancelled, timed out or cut out of a deadlock, what is released, revoked or expires; each with the entry, the revision and
- * the cluster time. For people who look for the reason of something afterwards. It knows what an entry brought about, and
- * changes nothing.
+ * Logs every change to a lock queue that this node applies, for later troubleshooting. It covers queued requests with
+ * their position and blockers, grants, refusals, cancellations, timeouts, deadlock victims, releases, revocations and
+ * expiries. Each line has the entry index, the revision and the cluster time. It only reads an entry's results.
  *
- * <p>Whoever applies only puts the entry aside; words are made and written elsewhere. {@link #ENTRIES_MAX} may wait for that;
- * what comes while as many do is left out, and how many entries that were is said where they are missing, and counted.
+ * <p>The apply thread only queues the entry; an executor formats and writes the lines. Up to {@link #ENTRIES_MAX}
+ * entries can be queued. Further entries are dropped and counted, and a line reports how many are missing.
  */
 public final class QueueLog {
-    /** The most entries that wait to be told. */
+    /** The maximum number of queued entries. */
     static final int ENTRIES_MAX = 1_000;
 
     private final Consumer<String> lines;
     private final Backlog backlog;
 
     /**
-     * @param executor where lines are made; runs one thing after the other
-     * @param lines where they go
+     * @param executor formats the lines; must run tasks sequentially
+     * @param lines receives the lines
      */
     public QueueLog(Executor executor, Consumer<String> lines) {
         this.lines = lines;
@@ -46,12 +45,12 @@ public final class QueueLog {
                         "here " + missing + " entries were left out: there were more than could be written"));
     }
 
-    /** An entry was applied. Never waits; false if too many entries wait to be told, and this one is left out. */
+    /** Logs an applied entry. Never blocks; returns false if the backlog is full and the entry is dropped. */
     boolean applied(long index, Entry entry, Applied applied) {
         return !isAboutQueues(entry, applied) || backlog.add(1, () -> tell(index, entry, applied));
     }
 
-    /** An entry could not be told. How many these were is said where they are missing. */
+    /** Counts an entry that could not be logged, so that the log reports it as missing. */
     void leaveOut() {
         backlog.leaveOut(1);
     }
@@ -62,7 +61,7 @@ public final class QueueLog {
                 || applied.events().stream().anyMatch(QueueLog::isEnd);
     }
 
-    /** Of a lease or a claim that its holder did not release. */
+    /** Whether the event ends a lease or claim that its holder did not release. */
     private static boolean isEnd(WatchEvent event) {
         return (event.change() == Change.UNLOCKED || event.change() == Change.RELEASED)
                 && event.cause() != Cause.REQUEST;
@@ -73,7 +72,7 @@ public final class QueueLog {
         steps(entry, applied).forEach(step -> lines.accept(where + step));
     }
 
-    /** First what ended by itself, then what was asked for, then what came of both. */
+    /** Lists the leases and claims that ended without a release, then the requests, then the resulting pushes. */
     private static List<String> steps(Entry entry, Applied applied) {
         List<String> steps = new ArrayList<>();
         applied.events().stream()

@@ -13,78 +13,78 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log, as the engine sees it: entries that are appended on the leader are applied on every node, in one order, none
- * lost once applied anywhere.
+ * The engine's interface to the log. Entries appended on the leader are applied on every node in the same order. An
+ * entry is never lost once any node has applied it.
  */
 public interface ReplicatedLog extends AutoCloseable {
-    /** Begins: from now on the listener is told. */
+    /** Starts the log, which notifies the listener from now on. */
     void start(Listener listener);
 
     /**
-     * Appends an entry; never blocks. Either the listener is given the entry together with {@code context}, or {@code
-     * context} is told that it failed, whatever becomes of the entry.
+     * Appends an entry; never blocks. Either the listener receives the entry with {@code context}, or {@code context}
+     * is notified of a failure. After a failure, the entry may still be applied.
      *
-     * @param term the leadership it is for: in any other it is not appended
-     * @param entry the bytes; not to be changed any more
-     * @param context handed back with the entry where it is applied in this process
+     * @param term the leader's term; the entry is not appended in any other term
+     * @param entry the bytes; the caller must not modify them afterwards
+     * @param context passed back with the entry when this process applies it
      */
     void append(long term, byte[] entry, Context context);
 
     /**
-     * Finds out, by asking a majority, how far the log was when this was called, and tells {@code callback} once this node
-     * has applied as much. Works on any node that knows the leader.
+     * Confirms with a majority the commit index at the time of this call. Notifies {@code callback} once this node has
+     * applied up to that index. Works on any node that knows the leader.
      */
     void readIndex(ReadIndexCallback callback);
 
-    /** Whether there is room for more; where there isn't, nothing but what makes room is to be appended. */
+    /** Whether the log has room for more entries. If not, only priority requests should be appended. */
     boolean hasRoom();
 
     /**
-     * Makes sure that this node's disk knows of a ttl of that length, so that a cluster which re-forms waits that long.
-     * Never blocks.
+     * Records on this node's disk that a ttl of this length may be in use, so that a re-forming cluster waits that
+     * long. Never blocks.
      *
-     * @param millis how long
-     * @param then run once it does: at once, or by another thread if something has to be written first
+     * @param millis the ttl
+     * @param then runs once the ttl is recorded: immediately, or on another thread if a write is needed
      */
     void noteLongestTtl(long millis, Runnable then);
 
     /**
-     * Finds out what feature levels the other nodes of the cluster support and how much memory they have, and tells it once, about all of them, by any
-     * thread or before this returns. Never blocks.
+     * Asks the other nodes for their supported feature levels and their memory. Never blocks. Calls {@code told} once
+     * with the results for all nodes, on any thread, possibly before this method returns.
      */
     void askLevels(Consumer<List<NodeLevel>> told);
 
-    /** The longest ttl that anything can have. */
+    /** The maximum of any ttl. */
     long TTL_MILLIS_MAX = LeaseCommand.TTL_MILLIS_MAX;
 
     /**
-     * Changes who the members are, or who of them leads; of a node that leads. Never blocks.
+     * Changes the membership or transfers leadership. Call on the leader. Never blocks.
      *
-     * @param told once, by any thread or before this returns, what has become of it
+     * @param told receives the outcome once, on any thread, possibly before this method returns
      */
     void changeMembers(MemberChange change, Consumer<MemberOutcome> told);
 
     /**
      * A change of members: see {@link io.whatnot.core.model.AdminCommand.ChangeMembers}.
      *
-     * @param action what
-     * @param member whom
-     * @param other who takes its place, if that is what it is about; else empty
+     * @param action the kind of change
+     * @param member the member to change
+     * @param other the new member for a replacement; otherwise empty
      */
     record MemberChange(Action action, String member, String other) {
-        /** What becomes of a member. */
+        /** The kind of membership change. */
         public enum Action {
-            /** It becomes a voter, by way of a learner. */
+            /** Adds the node as a learner, then promotes it to voter. */
             ADD,
-            /** It becomes a learner. */
+            /** Adds the node as a learner. */
             ADD_LEARNER,
-            /** A learner becomes a voter. */
+            /** Promotes a learner to voter. */
             PROMOTE,
-            /** It is no member any more. */
+            /** Removes the member. */
             REMOVE,
-            /** Another takes its place. */
+            /** Replaces the member with another node. */
             REPLACE,
-            /** It leads. */
+            /** Transfers leadership to the member. */
             TRANSFER
         }
 
@@ -97,55 +97,55 @@ public interface ReplicatedLog extends AutoCloseable {
     }
 
     /**
-     * What has become of a change of members.
+     * The outcome of a membership change.
      *
-     * @param kind whether it is done, or why not
-     * @param problem why not, for people
+     * @param kind success, or the kind of failure
+     * @param problem a human-readable reason for the failure
      */
     record MemberOutcome(Kind kind, String problem) {
-        /** It is committed. */
+        /** The change is committed. */
         public static final MemberOutcome DONE = new MemberOutcome(Kind.DONE, "");
 
-        /** Whether it is done, or why not. */
+        /** Success, or the kind of failure. */
         public enum Kind {
-            /** It is. */
+            /** The change is committed. */
             DONE,
-            /** It can't be, ever, as it was asked for. */
+            /** Rejected permanently: the request is invalid. */
             WRONG,
-            /** There are as many as may be. */
+            /** Rejected: the member limit is reached. */
             TOO_MANY,
-            /** It can't be now, and is worth another try. */
+            /** Rejected temporarily: the caller may retry. */
             NOT_NOW,
-            /** It was broken off: it, or a part of it, may have been done, or be yet. */
+            /** Interrupted: all or part of the change may have taken effect, or may still take effect. */
             UNKNOWN
         }
     }
 
     /**
-     * What another node supports.
+     * The feature level and memory that another node reports.
      *
-     * @param node which
-     * @param levelMax the newest feature level of its software; 0 if it did not say
-     * @param problem then why not, else empty
+     * @param node identifies the node
+     * @param levelMax the newest feature level of its software; 0 if unknown
+     * @param problem why the level is unknown; otherwise empty
      * @param memory how much memory it has
      */
     record NodeLevel(String node, int levelMax, String problem, Memory memory) {
-        /** One that has said so. */
+        /** A node that has reported its level. */
         public static NodeLevel of(String node, int levelMax) {
             return new NodeLevel(node, levelMax, "", Memory.UNKNOWN);
         }
 
-        /** One that hasn't. */
+        /** A node that has not reported its level. */
         public static NodeLevel unknown(String node, String problem) {
             return new NodeLevel(node, 0, problem, Memory.UNKNOWN);
         }
 
-        /** The same node, with what it says of its memory. */
+        /** Returns a copy with the memory that the node has reported. */
         public NodeLevel withMemory(Memory now) {
             return new NodeLevel(node, levelMax, problem, now);
         }
 
-        /** Whether it has said so. */
+        /** Whether the node has reported its level. */
         public boolean isKnown() {
             return levelMax != 0;
         }
@@ -154,12 +154,12 @@ public interface ReplicatedLog extends AutoCloseable {
     /**
      * The memory of a node.
      *
-     * @param heapBytes the most that its heap may become; 0 if nobody knows
+     * @param heapBytes the maximum heap size; 0 if unknown
      * @param logBytes the most bytes of the log that are in the heap; 0 if it is on disk
      * @param usedPercent how much of the heap was in use after the latest collection
      */
     record Memory(long heapBytes, long logBytes, int usedPercent) {
-        /** Of a node that does not say. */
+        /** The value for a node that has not reported its memory. */
         public static final Memory UNKNOWN = new Memory(0, 0, 0);
 
         public boolean isKnown() {
@@ -178,23 +178,23 @@ public interface ReplicatedLog extends AutoCloseable {
     }
 
     /**
-     * An entry that says that a leader of that term has heard of a voter's loss of memory.
+     * Encodes an entry recording that the leader of {@code term} knows that a voter has lost its state.
      *
-     * @param voter which
-     * @param incarnation in which of its lives it had lost it
+     * @param voter the voter that lost its state
+     * @param incarnation the voter's incarnation in which its state was lost
      */
     static byte[] rejoinedEntry(String voter, long incarnation, long term) {
         ClusterCommand rejoined = new ClusterCommand.Rejoined(voter, incarnation, term);
         return EntryCodec.encode(0, List.of(RequestCodec.encode(new Request(0, 0, 0, List.of(), "", rejoined))));
     }
 
-    /** Hands leadership over if it is here, and stops. */
+    /** Transfers leadership if this node is the leader, then stops the log. */
     @Override
     void close();
 
-    /** What comes with an entry that was appended here. */
+    /** The context of an entry that this node appended. */
     interface Context {
-        /** The entry will not be applied with this context. It may never be applied at all, or may be yet. */
+        /** The entry will not be applied with this context. It may still be applied without it, or never. */
         void failed();
     }
 
@@ -208,42 +208,42 @@ public interface ReplicatedLog extends AutoCloseable {
     }
 
     /**
-     * What the leader of a cluster that re-forms has to know.
+     * Information for the leader of a re-forming cluster.
      *
-     * @param longestTtlMillis the longest ttl that any voter's disk knows of
+     * @param longestTtlMillis the longest ttl recorded on any voter's disk
      */
     record Reforming(long longestTtlMillis) {}
 
-    /** What the log tells; by one thread at a time, which must not be kept waiting. */
+    /** Receives notifications from the log. Called by one thread at a time; must not block. */
     interface Listener {
         /** The next entry is committed. */
         void applied(long index, ByteString entry, @Nullable Context context);
 
         /**
-         * This node leads; all entries of earlier terms have been applied. May be told twice for a term.
+         * This node is the leader and has applied all entries of earlier terms. May be called twice for a term.
          *
-         * @param reforming of a leader that was elected although committed entries may be gone: it is to begin a new epoch
-         *     before it serves anybody; else null
+         * @param reforming null unless committed entries may have been lost; the leader must then begin a new epoch
+         *     before it serves clients
          */
         void leading(long term, @Nullable Reforming reforming);
 
-        /** Whether this node may answer for the cluster: not while it leads and has yet to begin a new epoch. */
+        /** Whether this node may answer for the cluster. False for a leader that must still begin a new epoch. */
         boolean isServing();
 
         /**
          * This node does not lead.
          *
-         * @param leader where clients reach the one that does; null if none is known
+         * @param leader the leader's client endpoint; null if no leader is known
          */
         void following(@Nullable String leader);
 
-        /** Where clients reach the members, as far as this node knows; told when it changes, by any thread. */
+        /** Called on any thread when the members' client endpoints, as known to this node, change. */
         void members(List<String> endpoints);
 
-        /** The state now, to make a snapshot of; holding it costs nothing. */
+        /** The current state, for a snapshot. Holding it costs nothing. */
         State image();
 
-        /** The state is replaced by that of a snapshot, made when the entry of that index was the last applied. */
+        /** Replaces the state with a snapshot whose last applied entry is {@code index}. */
         void restored(long index, State state);
     }
 }

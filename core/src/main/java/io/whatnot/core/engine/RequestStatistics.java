@@ -20,13 +20,13 @@ public final class RequestStatistics {
     /** The outcome of a request that was carried out. */
     public static final String DONE = "done";
 
-    /** The outcome of a request that waits. What becomes of it later is not counted here. */
+    /** The outcome of a queued request. Its final result is not counted here. */
     public static final String QUEUED = "queued";
 
     /**
-     * How many requests had that outcome.
+     * The number of requests with a given command and outcome.
      *
-     * @param command their family and name, such as {@code lease_acquire}
+     * @param command the command's family and name, such as {@code lease_acquire}
      * @param outcome {@link #DONE}, {@link #QUEUED}, or a code of docs/errors.md in lower case
      */
     public record Outcome(String command, String outcome, long count) {}
@@ -36,7 +36,7 @@ public final class RequestStatistics {
     private final DurationHistogram waits = new DurationHistogram(1_000, 2, 12);
     private final DurationHistogram holds = new DurationHistogram(1_000, 2, 12);
 
-    /** An entry of this node's was applied here, so long after it was made. */
+    /** Records an entry that this node proposed and, {@code nanos} later, applied. */
     void applied(List<Request> requests, Applied applied, long nanos) {
         List<Result> results = applied.results();
         for (int i = 0; i < results.size(); i++) {
@@ -65,7 +65,7 @@ public final class RequestStatistics {
         count.increment();
     }
 
-    /** All outcomes that there were. */
+    /** All outcomes counted so far. */
     public List<Outcome> outcomes() {
         List<Outcome> all = new ArrayList<>();
         outcomes.forEach((command, counts) -> counts.forEach((outcome, count) ->
@@ -83,7 +83,7 @@ public final class RequestStatistics {
         return waits;
     }
 
-    /** How long leases were held that have ended, for whatever reason. */
+    /** How long leases were held. A lease is counted when it ends, for any reason. */
     public DurationHistogram holds() {
         return holds;
     }

@@ -10,13 +10,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs tasks one after the other, in the order they came, on the threads of another executor. If that executor fails to take
- * them, for want of a thread perhaps, they stay in the queue and run with the next task.
+ * Runs tasks sequentially, in submission order, on the threads of another executor. If that executor rejects them, for
+ * example because it has no thread, they stay queued and run when the next task is submitted.
  */
 public final class SerialExecutor implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(SerialExecutor.class);
 
-    /** After so many tasks it lets others have the thread. */
+    /** The number of tasks after which a turn yields the thread. */
     private static final int TURN_TASKS = 256;
 
     private static final Object RUNNING = new Object();
@@ -24,10 +24,10 @@ public final class SerialExecutor implements Executor {
     private final Executor executor;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
-    /** The turn that the other executor has taken and not begun, or {@link #RUNNING}, or null if there is none. */
+    /** The turn that is submitted but not yet started, or {@link #RUNNING}, or null if there is none. */
     private final AtomicReference<@Nullable Object> turn = new AtomicReference<>();
 
-    /** A queue in front of that executor. */
+    /** Creates a serial executor on top of the given executor. */
     public SerialExecutor(Executor executor) {
         this.executor = executor;
     }
@@ -58,7 +58,7 @@ public final class SerialExecutor implements Executor {
     }
 
     private final class Turn implements Runnable {
-        /** Does nothing if the executor has refused this turn, but runs it nevertheless. */
+        /** Does nothing if the executor runs this turn after having rejected it. */
         @Override
         public void run() {
             if (!turn.compareAndSet(this, RUNNING)) {

@@ -17,13 +17,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the leader lets into the log, by the settings of rates. A request that exceeds one is refused with RATE_LIMITED and
- * the time after which the same one would be let in if nobody else came; it is not proposed, so surely not carried out.
- * A request for a lease counts once for the session it is of, the name that session was opened under, and each path it
- * asks for, whichever node it came by. It is taken from all buckets or, when refused, from none. One that has its answer
- * already, and is asked again because that got lost, counts nothing. What makes room is never refused.
+ * Enforces the rate limits on the leader. A request over a limit is refused with RATE_LIMITED and a retry delay that
+ * assumes no other traffic. The request is not proposed, so it is certainly not executed. A lease request counts once
+ * against its session, the session's name and each requested path, whichever node received it. It takes a token from
+ * all these buckets or, if refused, from none. A retry of an already answered request takes no tokens. Priority
+ * requests are never refused.
  *
- * <p>Counts are this node's, and forgotten when it leads anew: a new leader begins with full buckets.
+ * <p>The counts are local to this node and reset in each term: a new leader starts with full buckets.
  */
 public final class Admission {
     private static final long IN_FLIGHT_AGAIN_MILLIS = 50;
@@ -34,7 +34,7 @@ public final class Admission {
     private final Buckets paths = new Buckets();
     private Rates rates = Rates.NONE;
     private long term;
-    /** How many requests of a session are under way, of those that have any while there is a limit. */
+    /** Requests in flight by session. Tracked only while a limit is set; idle sessions have no entry. */
     private final Map<Long, Integer> inFlight = new ConcurrentHashMap<>();
 
     public Admission(Scheduler scheduler) {
@@ -42,13 +42,13 @@ public final class Admission {
     }
 
     /**
-     * Lets a request in, or refuses it.
+     * Admits or refuses a request.
      *
      * @param now the term that this node leads in
-     * @param state as it is here
+     * @param state this node's current state
      * @param isPriority whether the request is never refused, because it frees resources or keeps a session alive
-     * @param sink who is told if it is refused
-     * @param then what is done if it is not; its answer goes to who is handed over
+     * @param sink receives the answer
+     * @param then called if the request is admitted, with the sink to answer to
      */
     void admit(
             long now, State state, Request request, boolean isPriority, Answer.Sink sink, Consumer<Answer.Sink> then) {
@@ -88,7 +88,7 @@ public final class Admission {
                 || state.sessions().answerTo(request) != null;
     }
 
-    // ---- under way
+    // ---- requests in flight
 
     private Answer.Sink leaving(long session, Answer.Sink sink) {
         return new Answer.Sink() {
@@ -109,7 +109,7 @@ public final class Admission {
         inFlight.computeIfPresent(session, (same, count) -> count == 1 ? null : count - 1);
     }
 
-    /** How many sessions have something under way that is counted. */
+    /** The number of sessions with tracked requests in flight. */
     int inFlightSessions() {
         return inFlight.size();
     }

@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The sessions that a stream is attached to. Those that have ended are dropped when there are twice as many as after the last
- * time, so that a stream that lasts for ever keeps no more than twice the sessions that are alive.
+ * The sessions that a stream is attached to. Ended sessions are removed when the set has doubled since the last
+ * cleanup, so a long-lived stream keeps at most twice the number of live sessions.
  */
 final class AttachedSessions {
     private static final int SIZE_MIN = 1_000;
@@ -20,7 +20,7 @@ final class AttachedSessions {
         this.machine = machine;
     }
 
-    /** False if it was there. */
+    /** Adds a session; returns false if it was already attached. */
     boolean add(long session) {
         boolean added = sessions.add(session);
         if (sessions.size() >= cleanAt) {
@@ -29,7 +29,7 @@ final class AttachedSessions {
         return added;
     }
 
-    /** How many of them are alive. */
+    /** The number of attached sessions that have not ended. */
     int countAlive() {
         clean();
         return sessions.size();

@@ -5,13 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Token buckets, one a key: each takes so many at once as its burst, and fills at its rate. Of a bucket only the moment is
- * kept at which it will be full; one that is full again is forgotten. When they take more than {@link #BYTES_MAX} the one
- * longest out of use is forgotten too, and full when it is next asked for: what is bounded for certain is memory. Not for
- * several threads.
+ * Token buckets, one per key. Each holds up to the burst size and refills at the rate. Only the time at which a bucket
+ * will be full is stored, and full buckets are removed. Above {@link #BYTES_MAX}, the least recently used bucket is
+ * evicted and then counts as full: the memory bound takes precedence over the rate. Not thread-safe.
  */
 final class Buckets {
-    /** About the most bytes that keys may take. */
+    /** The approximate memory limit for keys, in bytes. */
     static final long BYTES_MAX = 16L << 20;
 
     private static final long ENTRY_BYTES = 100;
@@ -23,10 +22,10 @@ final class Buckets {
     private long burstNanos;
 
     /**
-     * Another rate: all buckets are full again.
+     * Sets the rate and refills all buckets.
      *
      * @param rate tokens a second; 0 for no limit
-     * @param burst the most at once; 0 for as many as the rate
+     * @param burst the capacity of a bucket; 0 to use the rate
      */
     void limit(int rate, int burst) {
         clear();
@@ -34,7 +33,7 @@ final class Buckets {
         burstNanos = (burst == 0 ? rate : burst) * perTokenNanos;
     }
 
-    /** All buckets are full again. */
+    /** Refills all buckets. */
     void clear() {
         fullAtNanos.clear();
         keyBytes = 0;
@@ -49,7 +48,7 @@ final class Buckets {
         return Math.max(0, fullAt - nowNanos + perTokenNanos - burstNanos);
     }
 
-    /** Takes a token of that key's. */
+    /** Takes a token from the key's bucket. */
     void take(String key, long nowNanos) {
         if (perTokenNanos == 0) {
             return;
@@ -62,7 +61,7 @@ final class Buckets {
         forget(nowNanos);
     }
 
-    /** Those longest out of use come first. */
+    /** Removes buckets that are full or exceed the memory limit, least recently used first. */
     private void forget(long nowNanos) {
         Iterator<Map.Entry<String, Long>> eldest = fullAtNanos.entrySet().iterator();
         while (eldest.hasNext()) {
@@ -75,12 +74,12 @@ final class Buckets {
         }
     }
 
-    /** How many buckets are not full, as far as is known. */
+    /** The number of stored buckets. Some may have refilled since they were last checked. */
     int size() {
         return fullAtNanos.size();
     }
 
-    /** About how many bytes they take. */
+    /** The approximate memory usage of the buckets, in bytes. */
     long bytes() {
         return keyBytes;
     }

@@ -42,22 +42,22 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's end of control streams: takes calls in, has {@link RequestHandler} and {@link Reader} carry them out, and
- * brings back what becomes of them, also much later, when a request that waits is granted.
+ * The server side of control streams. Receives calls, passes them to {@link RequestHandler} and {@link Reader}, and
+ * returns the results. It also pushes later results, such as the grant of a queued request.
  *
- * <p>Whatever a client sends, it is answered, refused with a code, or cut off, and nobody else notices.
+ * <p>Any input from a client leads to an answer, a refusal with a code, or a disconnect. Other clients are unaffected.
  */
 public final class ControlHub {
-    /** The most calls of a connection that may be without an answer, besides as many that make room. */
+    /** The maximum number of unanswered calls per connection. The limit is doubled for priority requests. */
     static final int IN_FLIGHT_MAX = 10_000;
 
     /** The most sessions that one connection may be attached to. */
     static final int ATTACHED_MAX = 10_000;
 
-    /** A connection with more bytes than this on their way to a client that doesn't read is cut off. */
+    /** A client that does not read is disconnected when more than this many bytes are queued for it. */
     static final long UNREAD_BYTES_MAX = 16L << 20;
 
-    /** With more bytes than this on their way, reads are put off. */
+    /** Reads are refused with a retry delay while more than this many bytes are queued for the client. */
     private static final long READS_BYTES_MAX = 4L << 20;
 
     private static final int FRAME_REPLIES_MAX = 256;
@@ -70,7 +70,7 @@ public final class ControlHub {
     private final Counters counters;
     private final Scheduler scheduler;
     private final UnreadBytes unread;
-    /** In the order they came, so that whatever is told to all of them is told in the same order each time. */
+    /** Sorted by arrival, so that broadcasts always reach the connections in the same order. */
     private final Map<Long, Connection> connections = new ConcurrentSkipListMap<>();
 
     private final AtomicLong lastConnection = new AtomicLong();
@@ -82,7 +82,7 @@ public final class ControlHub {
 
     /** The thread that applies an entry now; null between entries. */
     private volatile @Nullable Thread applying;
-    /** Those for which that thread has replies. */
+    /** The connections whose replies the apply thread is holding back. */
     private final List<Connection> repliesHeld = new ArrayList<>();
 
     public ControlHub(
@@ -104,7 +104,7 @@ public final class ControlHub {
         this.counters = counters;
     }
 
-    /** Has requests traced whose clients ask for it. */
+    /** Enables tracing for requests whose clients ask for it. */
     public void trace(Tracing to) {
         tracing = to;
     }
@@ -121,12 +121,12 @@ public final class ControlHub {
         return connections.size();
     }
 
-    /** Tells all clients where the leader is now. */
+    /** Notifies all clients of the current leader. */
     public synchronized void leaderIs(V1.Leader now) {
         tell(now.toBuilder().addAllMembers(leader.getMembersList()).build());
     }
 
-    /** Tells all clients where the members are now, so that they find them when those they know are gone. */
+    /** Sends the members' endpoints to all clients, so that they can reconnect if the nodes they know are gone. */
     public synchronized void membersAre(List<String> endpoints) {
         tell(leader.toBuilder().clearMembers().addAllMembers(endpoints).build());
     }
@@ -141,14 +141,14 @@ public final class ControlHub {
     }
 
     /**
-     * From now on replies of the calling thread, which applies an entry, wait for {@link #sendReplies}: so each connection
-     * gets those of an entry in as few frames as they fit into, and its event loop is woken once.
+     * Holds back the replies of the calling apply thread until {@link #sendReplies}. Each connection then gets the
+     * replies of an entry in as few frames as possible, and its event loop is woken only once.
      */
     public void holdReplies() {
         applying = Thread.currentThread();
     }
 
-    /** Has the replies sent that the calling thread made since {@link #holdReplies}. */
+    /** Sends the replies that the calling thread has queued since {@link #holdReplies}. */
     public void sendReplies() {
         applying = null;
         for (Connection connection : repliesHeld) {
@@ -158,7 +158,7 @@ public final class ControlHub {
         repliesHeld.clear();
     }
 
-    /** An entry was applied: tells those concerned what has become of what waited. */
+    /** Pushes the outcomes of queued requests in an applied entry to the attached sessions. */
     public void applied(Applied applied) {
         for (Applied.Push push : applied.pushes()) {
             push(push);
@@ -176,8 +176,8 @@ public final class ControlHub {
     }
 
     /**
-     * The state was replaced by a snapshot's, so nobody here has seen what became of what waited: everything that is
-     * known of the sessions attached here is told again.
+     * Resends all known outcomes to the attached sessions after a snapshot has replaced the state. This node did not
+     * see the entries that decided their queued requests.
      */
     public void restored(State state) {
         for (Long session : attached.keySet()) {
@@ -196,7 +196,7 @@ public final class ControlHub {
         private V1.@Nullable Hello hello;
         private final AtomicBoolean cutOff = new AtomicBoolean();
         private volatile boolean over;
-        /** Whether it is among those that have replies held; for the thread that applies alone. */
+        /** Whether this connection is in {@code repliesHeld}. Used only by the apply thread. */
         private boolean isHeld;
 
         Connection(FrameStream<V1.ControlReply> stream, Peer peer) {
@@ -236,7 +236,7 @@ public final class ControlHub {
             });
         }
 
-        /** Who passes on the requests of others says whose they are, and is believed: with access control only nodes are. */
+        /** A forwarder is trusted to name the user of a request, so with access control only nodes may forward. */
         private boolean mayForward(V1.Hello hello) {
             if (!hello.getForwards() || peer.isNode() || !handler.hasAccessControl()) {
                 return true;
@@ -308,7 +308,7 @@ public final class ControlHub {
             }
         }
 
-        /** Whether another call may be under way; refuses it if not. What makes room has as much room again to itself. */
+        /** Checks the in-flight limit, which is doubled for priority requests, and refuses a call that exceeds it. */
         private boolean hasRoomFor(int before, boolean isPriority, Answer.Sink sink) {
             int limit = forwards() ? LeaderLink.PENDING_MAX : IN_FLIGHT_MAX;
             if (before < (isPriority ? 2 * limit : limit)) {
@@ -340,7 +340,7 @@ public final class ControlHub {
             if (request.session() <= machine.state().revision()) {
                 handle.run();
             } else {
-                // It was opened through this node, which has not applied that yet.
+                // The session was opened through this node, but this node has not applied that entry yet.
                 catchUp.whenApplied(
                         request.session(),
                         state -> handle.run(),
@@ -357,7 +357,7 @@ public final class ControlHub {
                     ErrorCode.UNAUTHENTICATED, "the connection is not attached to session " + session);
         }
 
-        /** Whoever opens or reclaims a session is attached to it before he is told. */
+        /** Attaches the connection to a session that it opens or reclaims, before the client gets the answer. */
         private Answer.Sink attaching(Command command, Answer.Sink sink) {
             if (command instanceof SessionCommand.Open) {
                 return answer -> {
@@ -435,8 +435,8 @@ public final class ControlHub {
                         .setResult(V1.Result.newBuilder().setAttached(V1.Attached.getDefaultInstance()))
                         .build()));
                 if (!forwards()) {
-                    // Tell the client what it missed while it was cut off. Pushes come here only from now on,
-                    // so the state has to be read again.
+                    // Send the outcomes that the client missed while disconnected. This connection gets pushes only
+                    // from now on, so the state must be read again.
                     Outcomes.of(machine.state(), session.id()).forEach(push -> send(new Reply.OfPush(push)));
                 }
             }
@@ -445,7 +445,7 @@ public final class ControlHub {
         private void attached(long session) {
             sessions.add(session);
             if (!forwards()) {
-                // Of two streams of one client that wait to be attached, the older may come last.
+                // If two streams of a client wait to attach, the older stream may attach last. Keep the newer.
                 attached.merge(session, this, (old, now) -> old.number > now.number && !old.over ? old : now);
                 if (over) {
                     attached.remove(session, this);

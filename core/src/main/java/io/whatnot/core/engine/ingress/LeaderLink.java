@@ -27,14 +27,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A follower's way of passing requests on: it talks to the leader as a client does, over one control stream, and attaches
- * to the sessions of its own clients with their secrets, which it knows from the state. So the leader needs to trust
- * nobody, and there is no second protocol.
+ * Forwards requests from a follower to the leader. The follower acts as a client on one control stream. It attaches to
+ * its clients' sessions with their secrets, which it reads from the state. So the leader need not trust the follower
+ * about sessions, and no second protocol is needed.
  */
 public final class LeaderLink {
     private static final String NO_TIME = "the session is of an epoch that has not begun on this node yet";
 
-    /** The most requests that may be under way to the leader, besides as many that make room. */
+    /** The maximum number of requests in flight to the leader. The limit is doubled for priority requests. */
     static final int PENDING_MAX = 50_000;
 
     private final String clusterName;
@@ -51,7 +51,7 @@ public final class LeaderLink {
         this.counters = counters;
     }
 
-    /** The leader is there, as far as this node knows; null if it knows none or is it itself. */
+    /** Sets the leader's endpoint; null if no leader is known or this node is the leader. */
     public void leaderIs(@Nullable String endpoint) {
         Line old;
         synchronized (this) {
@@ -67,7 +67,7 @@ public final class LeaderLink {
         }
     }
 
-    /** Passes a request on, and its answer back. */
+    /** Forwards a request to the leader and passes the answer to {@code sink}. */
     void forward(long session, ByteString request, boolean isPriority, Answer.Sink sink) {
         Line to = line();
         if (to == null) {
@@ -142,7 +142,7 @@ public final class LeaderLink {
             Objects.requireNonNull(outbox).add(call.build());
         }
 
-        /** Nobody waits for the answer: if it is a refusal, the request behind it is refused too, see {@link #detached}. */
+        /** Ignores the answer: if the attach is refused, the next request is refused too; see {@link #detached}. */
         private void attach(Session session) {
             send(V1.Call.newBuilder()
                     .setId(lastCall.incrementAndGet())
@@ -153,8 +153,8 @@ public final class LeaderLink {
 
         @Override
         public void frame(V1.ControlReply frame) {
-            // An opening that proves no time is of no use: it is to be asked for again, and is the same then.
-            // The time of another epoch proves nothing in this node's, whose revisions go with its answers.
+            // Answers carry this node's revision, so a cluster time from another epoch is not valid in them. An Opened
+            // result is useless without a valid time: the client must retry, and then gets the same session.
             boolean comparable = Revision.epochOf(frame.getRevision())
                     == Revision.epochOf(machine.state().revision());
             for (V1.Answer answer : frame.getAnswersList()) {
@@ -170,7 +170,7 @@ public final class LeaderLink {
             }
         }
 
-        /** The client has attached to the session here, so it is this stream that the leader takes no such request from. */
+        /** Whether the leader refused because this stream is not attached. The client is attached to this node. */
         private static boolean isOfThisStream(Answer told, long session) {
             return session != 0
                     && told.notProposed()
@@ -178,7 +178,7 @@ public final class LeaderLink {
                     && refused.code() == ErrorCode.UNAUTHENTICATED;
         }
 
-        /** Has the next request of the session attach again. */
+        /** Refuses the request, and makes the session's next request attach again. */
         private Answer detached(long session) {
             attached.remove(session);
             return Answer.refusedBeforeTheLog(

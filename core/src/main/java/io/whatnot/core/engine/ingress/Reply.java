@@ -6,17 +6,17 @@ import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.Applied;
 import java.util.List;
 
-/** Something on its way to a client by its control stream. What it costs to make a message of it is paid when it is sent. */
+/** A reply queued on a client's control stream. Encoding is deferred until it is sent. */
 sealed interface Reply {
-    /** About as many as an answer without a listing takes. */
+    /** The approximate size of an answer without a listing. */
     int ANSWER_BYTES = 100;
 
-    /** About how many bytes it takes. */
+    /** The approximate size in bytes. */
     default int bytes() {
         return ANSWER_BYTES;
     }
 
-    /** What a call is answered with. */
+    /** The answer to a call. */
     record OfAnswer(long call, Answer answer) implements Reply {
         V1.Answer encode() {
             return V1.Answer.newBuilder()
@@ -27,13 +27,13 @@ sealed interface Reply {
                     .build();
         }
 
-        /** The same as a message, whose bytes are known: for answers that may be large. */
+        /** Encodes the answer now, so that its exact size is known. For answers that may be large. */
         Encoded encoded() {
             return new Encoded(encode());
         }
     }
 
-    /** An answer that is a message already. */
+    /** An answer that is already encoded. */
     record Encoded(V1.Answer answer) implements Reply {
         @Override
         public int bytes() {
@@ -41,7 +41,7 @@ sealed interface Reply {
         }
     }
 
-    /** What has become of a request that waited. */
+    /** The outcome of a queued request. */
     record OfPush(Applied.Push push) implements Reply {
         V1.Push encode() {
             return V1.Push.newBuilder()
@@ -52,10 +52,10 @@ sealed interface Reply {
         }
     }
 
-    /** Where the leader is, and the members. */
+    /** The endpoints of the leader and the members. */
     record OfLeader(V1.Leader leader) implements Reply {}
 
-    /** The frame of them, in their order, with the revision that the node has applied. */
+    /** Builds a frame from the replies, in order, with the revision that the node has applied. */
     static V1.ControlReply frame(long revision, List<Reply> replies) {
         V1.ControlReply.Builder frame = V1.ControlReply.newBuilder().setRevision(revision);
         for (Reply reply : replies) {

@@ -30,11 +30,9 @@ import io.whatnot.core.wire.Origin;
 import io.whatnot.core.wire.Peer;
 import java.util.List;
 
-/**
- * What becomes of a request: it is refused, passed on to the leader, or, on the leader, let in and proposed for the log.
- */
+/** Routes a request: refuses it, forwards it to the leader or, on the leader, admits and proposes it. */
 public final class RequestHandler {
-    /** A change of members that can't be made now is worth another try after so long. */
+    /** The retry delay for a membership change that is temporarily impossible. */
     private static final long MEMBERS_AGAIN_MILLIS = 500;
 
     private final int levelMax;
@@ -75,11 +73,11 @@ public final class RequestHandler {
     }
 
     /**
-     * Reads a request.
+     * Decodes a request.
      *
-     * @throws InvalidProtocolBufferException if it is no message
+     * @throws InvalidProtocolBufferException if the bytes are not a valid message
      * @throws IllegalArgumentException if it breaks a rule of the model
-     * @throws UnsupportedException if older software of this node could not read it; it doesn't take it either
+     * @throws UnsupportedException if the request needs a higher feature level than this node supports
      */
     DecodedRequest decode(ByteString bytes) throws InvalidProtocolBufferException {
         Request request = RequestCodec.decodeNew(bytes);
@@ -97,9 +95,9 @@ public final class RequestHandler {
     }
 
     /**
-     * Carries a request out, as far as it is this node's to do so.
+     * Checks a request, then refuses, proposes or forwards it.
      *
-     * @param forwarded whether another node says that it passes it on
+     * @param forwarded whether the sender claims to be a node that forwards the request
      */
     void handle(DecodedRequest asSent, Peer peer, boolean forwarded, Answer.Sink sink) {
         DecodedRequest decoded = withUser(asSent, peer, forwarded);
@@ -121,14 +119,14 @@ public final class RequestHandler {
         }
     }
 
-    /** Whether the cluster has access control, or is to have it. */
+    /** Whether access control is active, or configured and not yet started. */
     boolean hasAccessControl() {
         return accessGate.memory() != null || machine.state().access().isOn();
     }
 
     /**
-     * A session belongs to the user that its client has shown to be. The node that the client is connected to writes that into the
-     * request, whatever the client has put there; the leader believes other nodes. Below the level that knows users it leaves it out.
+     * Sets a session's user to the authenticated user. The node that the client is connected to overwrites the user in
+     * the request, and the leader trusts other nodes. The leader omits the user if the feature level has no users.
      */
     private DecodedRequest withUser(DecodedRequest decoded, Peer peer, boolean forwarded) {
         Request request = decoded.request();
@@ -146,15 +144,15 @@ public final class RequestHandler {
     }
 
     /**
-     * Who is on a node's machine may administer. A follower that passes on what it was sent has made sure of that, and is
-     * believed by the address it comes from: to say that one forwards, anybody can. With access control the rights of the user
-     * decide, and nothing else.
+     * Without access control, only clients on a node's machine may administer. A follower checks this before it
+     * forwards. The leader trusts the follower by its address, because any client can claim to forward. With access
+     * control, only the user's rights decide.
      */
     private boolean mayAdminister(Origin origin, boolean forwarded) {
         return machine.state().access().isOn() || origin == Origin.HERE || (origin == Origin.NODE && forwarded);
     }
 
-    /** As the leader. What needs a higher level than the cluster has must not even be read by older nodes. */
+    /** Runs on the leader. A request above the cluster's feature level must never reach older nodes. */
     private void propose(DecodedRequest decoded, Answer.Sink sink) {
         Request request = decoded.request();
         Command command = request.command();
@@ -183,8 +181,8 @@ public final class RequestHandler {
     }
 
     /**
-     * Refuses a request before the log. If an earlier copy of it is on its way through the log, that decides: so something
-     * of the same session goes behind it first.
+     * Refuses a request without proposing it, unless an earlier copy was executed. Such a copy may still be in flight,
+     * so this first sends a heartbeat of the same session through the log behind it.
      */
     private void refuseUnlessDone(DecodedRequest decoded, Refused refusal, Answer.Sink sink) {
         Request request = decoded.request();

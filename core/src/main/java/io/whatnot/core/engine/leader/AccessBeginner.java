@@ -11,11 +11,11 @@ import io.whatnot.core.time.Scheduler;
 import java.util.List;
 
 /**
- * Has access control begin, on a leader whose settings ask for it: when the cluster is founded, when it is raised to the level that
- * knows users, and after it has lost its memory. Until then {@link AccessGate} is closed.
+ * Starts access control on a leader whose settings enable it. This happens at bootstrap, when the feature level is
+ * raised to support users, and after the cluster has lost its state. Until then {@link AccessGate} is closed.
  */
 public final class AccessBeginner {
-    /** How often the leader looks whether it can begin, until it has. */
+    /** The retry interval until access control has started. */
     private static final long AGAIN_MILLIS = 100;
 
     private final NamespaceStateMachine machine;
@@ -42,7 +42,7 @@ public final class AccessBeginner {
         begin(term);
     }
 
-    /** This node leads no more. */
+    /** Called when this node is no longer the leader. */
     public synchronized void stop() {
         term = 0;
     }

@@ -4,10 +4,10 @@ import io.whatnot.core.time.Scheduler;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The leader's clock of cluster time. It starts at the time of the last applied entry and follows the monotonic clock;
- * of a gap between two samples (a pause of the process, a stall of the machine) one election timeout counts at most and
- * the rest is discarded for ever. So cluster time never goes back, never runs faster than real time, stands still while
- * there is no leader, and a leader that was paused does not expire everybody whose heartbeats wait in its sockets.
+ * The leader's source of cluster time. It starts at the time of the last applied entry and follows the monotonic clock.
+ * A gap between two samples (a process pause or machine stall) counts as one election timeout at most; the rest is
+ * discarded. So cluster time never goes back, never runs faster than real time, and stops while there is no leader.
+ * After a pause, the leader does not expire all sessions whose heartbeats are waiting in its sockets.
  *
  * <p>{@link ClusterTicker} samples it every {@link #sampleMillis}. That is a quarter of the election timeout, so time in which
  * the node runs never counts as a gap, and an idle leader sleeps most of the time.
@@ -41,7 +41,7 @@ public final class ClusterClock {
         running = false;
     }
 
-    /** Cluster time now, in milliseconds; 0, which proves nothing, on a node that does not lead. */
+    /** The current cluster time in milliseconds; 0 (unknown) if this node is not the leader. */
     public synchronized long now() {
         if (!running) {
             return 0;

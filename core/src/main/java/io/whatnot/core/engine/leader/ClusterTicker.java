@@ -19,7 +19,7 @@ public final class ClusterTicker {
     private long nextDeadlineMillis = Long.MAX_VALUE;
     private long dueNanos;
     private Scheduler.@Nullable Timer timer;
-    /** The number of the latest timer: one that ran out while it was being replaced is to do nothing. */
+    /** The number of the latest timer. An older timer that fires while it is being replaced must do nothing. */
     private long lastTimer;
 
     public ClusterTicker(ClusterClock clock, Proposer proposer, Scheduler scheduler) {
@@ -44,7 +44,7 @@ public final class ClusterTicker {
         tickIfDue();
     }
 
-    /** This node leads no more. */
+    /** Called when this node is no longer the leader. */
     public synchronized void stop() {
         term = 0;
         if (timer != null) {
@@ -60,7 +60,7 @@ public final class ClusterTicker {
         return term;
     }
 
-    /** An entry was applied, after which this is the next deadline. */
+    /** Updates the next deadline after an entry was applied. */
     public synchronized void applied(long nextDeadlineMillis) {
         boolean sooner = nextDeadlineMillis < this.nextDeadlineMillis;
         this.nextDeadlineMillis = nextDeadlineMillis;

@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import io.whatnot.core.model.Request;
 
 /**
- * A request as it came, and decoded.
+ * A request in both its encoded and its decoded form.
  *
- * @param bytes as it is forwarded, and put into the log
+ * @param bytes the encoded request, which is forwarded and appended to the log
  */
 public record DecodedRequest(ByteString bytes, Request request) {
-    /** Whether it is never refused for want of room, and goes before others. */
+    /** Whether this is a priority request, which goes first and is never refused for lack of capacity. */
     public boolean isPriority() {
         return request.command().isPriority();
     }

@@ -7,11 +7,11 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue in which each sender has a line of its own, and one is taken from each line in turn (Nagle, On Packet Switches with
- * Infinite Storage, RFC 970, 1985): however much one has sent, another waits for one of his before each of its own. What
- * one sender sends stays in order.
+ * Keeps one queue per sender and serves the queues round-robin (Nagle, On Packet Switches with Infinite Storage, RFC
+ * 970, 1985). However much a sender has queued, it delays each item of another sender by at most one item. Each
+ * sender's items stay in order.
  *
- * @param <T> what waits
+ * @param <T> the type of the items
  */
 final class FairQueue<T> {
     private record Line<T>(long sender, Queue<T> waiting) {}
@@ -29,7 +29,7 @@ final class FairQueue<T> {
         line.waiting.add(item);
     }
 
-    /** The next, or null if nothing waits. */
+    /** Removes and returns the next item; null if the queue is empty. */
     synchronized @Nullable T poll() {
         Line<T> line = turns.poll();
         if (line == null) {

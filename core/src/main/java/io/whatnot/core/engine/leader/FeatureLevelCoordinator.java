@@ -55,7 +55,7 @@ public final class FeatureLevelCoordinator {
         found(term);
     }
 
-    /** This node leads no more. */
+    /** Called when this node is no longer the leader. */
     public synchronized void stop() {
         term = 0;
     }

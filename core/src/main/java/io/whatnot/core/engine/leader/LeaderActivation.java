@@ -16,13 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares a newly elected leader to serve clients. Before it serves, its disk must know the longest ttl in use. If the cluster may
- * have lost committed entries, a new epoch must also have begun.
+ * Prepares a newly elected leader to serve clients. It must first record the longest ttl in use on its disk. If the
+ * cluster may have lost committed entries, a new epoch must also have begun.
  */
 public final class LeaderActivation {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderActivation.class);
 
-    /** How long after an entry that failed, though this node still leads, it is appended again. */
+    /** The delay before a failed entry is appended again, if this node is still the leader. */
     private static final long AGAIN_MILLIS = 50;
 
     private final NamespaceStateMachine machine;
@@ -30,15 +30,15 @@ public final class LeaderActivation {
     private final Scheduler scheduler;
     private final LongConsumer serve;
     private long term;
-    /** The epoch that has to have begun before this node serves; 0 if none has to. */
+    /** The epoch that must begin before this node serves clients; 0 if none. */
     private volatile long epochToBegin;
 
     private volatile long noted;
-    /** What the disk was last asked to know of because of what was applied. */
+    /** The latest ttl from the applied state that the log was asked to record on disk. */
     private long asked;
 
     /**
-     * The node does not lead yet.
+     * Creates the activation for a node that is not the leader yet.
      *
      * @param serve called with the term when this node may serve clients in it
      */
@@ -71,7 +71,7 @@ public final class LeaderActivation {
                 term);
         Request request = new Request(0, 0, 0, List.of(), "", new ClusterCommand.Epoch(term, longestTtlMillis));
         ByteString encoded = RequestCodec.encode(request);
-        // Cluster time stands still until this is applied: nobody serves.
+        // Cluster time stands still until this entry is applied, because no leader is serving.
         byte[] entry = EntryCodec.encode(machine.state().timeMillis(), List.of(encoded));
         log.append(term, entry, () -> scheduler.schedule(AGAIN_MILLIS, () -> appendAgain(term, longestTtlMillis)));
     }
@@ -88,7 +88,7 @@ public final class LeaderActivation {
         }
     }
 
-    /** This node leads no more. */
+    /** Called when this node is no longer the leader. */
     public synchronized void end() {
         term = 0;
         epochToBegin = 0;
@@ -99,7 +99,7 @@ public final class LeaderActivation {
         return epochToBegin == 0;
     }
 
-    /** An entry was applied, or a snapshot's state taken over. */
+    /** Called after an entry was applied or a snapshot was restored. */
     public void applied() {
         State state = machine.state();
         long awaited = epochToBegin;
@@ -118,7 +118,7 @@ public final class LeaderActivation {
         }
     }
 
-    /** Runs an action once this node's disk knows that a ttl of this length may be in use. */
+    /** Runs an action once this node has recorded on disk that a ttl of this length may be in use. */
     public void note(long millis, Runnable then) {
         if (millis <= noted) {
             then.run();

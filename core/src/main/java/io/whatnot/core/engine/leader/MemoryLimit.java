@@ -21,23 +21,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the nodes from running out of memory: the leader refuses what would add to the state when it no longer fits into the
- * heap of some node, its own or a follower's. Every node holds the whole state, so the smallest heap decides.
+ * Keeps the nodes from running out of memory. The leader refuses commands that grow the state once the state no longer
+ * fits into its own heap or a follower's. Every node holds the whole state, so the smallest heap sets the limit.
  *
- * <p>Elements and values are refused first. Sessions, locks and all else that adds are refused only when a heap is nearly
- * full, so that a cluster that somebody has filled with values still serves. What frees memory is never refused.
+ * <p>Elements and values are refused first. Sessions, locks and other additions are refused only when a heap is nearly
+ * full, so a cluster that is full of values still serves clients. Commands that free memory are never refused.
  */
 public final class MemoryLimit {
     /** How often the leader asks the other nodes. */
     static final long ASK_MILLIS = 1_000;
 
-    /** With more than so much of a heap in use after a collection there is no more room for elements. */
+    /** The heap usage after garbage collection at which new elements and larger values are refused. */
     static final int ELEMENTS_PERCENT = 80;
 
-    /** And with more than that for nothing that adds. */
+    /** The heap usage after garbage collection at which all commands that grow the state are refused. */
     public static final int ALL_PERCENT = 90;
 
-    /** Sessions, locks and pools may take a quarter more than elements, and this. */
+    /** Sessions, locks and pools may exceed the limit for elements by a quarter plus this many bytes. */
     private static final long RESERVE_BYTES = 16 << 20;
 
     private final String endpoint;
@@ -52,7 +52,7 @@ public final class MemoryLimit {
         this.scheduler = scheduler;
     }
 
-    /** This node leads. Twice for a term is once. */
+    /** Called when this node becomes the leader. A second call for the same term has no effect. */
     public void start(long term) {
         synchronized (this) {
             if (term == this.term) {
@@ -65,7 +65,7 @@ public final class MemoryLimit {
         }
     }
 
-    /** This node leads no more. */
+    /** Called when this node is no longer the leader. */
     public synchronized void stop() {
         term = 0;
         others = List.of();
@@ -136,7 +136,7 @@ public final class MemoryLimit {
         return (bytes >> 20) + " MiB";
     }
 
-    /** Whether it registers something new or makes a value larger. */
+    /** Whether the command creates an element or makes a value larger. */
     private static boolean addsElements(Command command, State state) {
         if (command instanceof Transaction transaction) {
             return Stream.concat(transaction.then().stream(), transaction.otherwise().stream())

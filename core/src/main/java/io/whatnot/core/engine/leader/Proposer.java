@@ -18,25 +18,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's end of the log. It packs the requests that have arrived while earlier entries are on their way into one entry,
- * stamped with cluster time. When no entry is on its way, a request is appended at once.
+ * Appends requests to the log on the leader. Requests that arrive while earlier entries are in flight are batched into
+ * one entry, stamped with cluster time. If no entry is in flight, a request is appended immediately.
  *
- * <p>An entry costs about as much as twenty requests, since it wakes some twenty threads on three nodes. So few entries are on
- * their way at a time, and large ones: the more load, the less each request costs.
+ * <p>An entry costs about as much as twenty requests, because it wakes about twenty threads on three nodes. The
+ * proposer therefore keeps few, large entries in flight: the higher the load, the less each request costs.
  *
- * <p>Priority requests (heartbeats, releases, cancels, closes) go first and are never refused. All others are refused once too
- * many wait. Each session has its turn, so that one that sends much does not hold up the others.
+ * <p>Priority requests (heartbeats, releases, cancels, closes) go first and are never refused. Other requests are
+ * refused when the queue is full. Sessions take turns, so a busy session does not delay the others.
  */
 public final class Proposer {
-    /** The most entries on their way: while one is replicated, the next is made. */
+    /** The maximum number of entries in flight: the next entry is built while one is being replicated. */
     static final int ENTRIES_MAX = 2;
 
-    /** The most requests of an entry, and about the most bytes. Applying that many takes some milliseconds. */
+    /** The limits of an entry, in requests and (approximately) bytes. A full entry takes milliseconds to apply. */
     static final int REQUESTS_MAX = 1_024;
 
     static final int BYTES_MAX = 256 << 10;
 
-    /** The most requests, and about the most bytes, that may wait before others are refused. */
+    /** The queue limits, in requests and (approximately) bytes, at which non-priority requests are refused. */
     static final int WAITING_MAX = 50_000;
 
     static final long WAITING_BYTES_MAX = HeapBudget.own().waitingBytes();
@@ -55,7 +55,7 @@ public final class Proposer {
     private final AtomicInteger rounds = new AtomicInteger();
     private volatile long term;
     private volatile boolean tickWanted;
-    /** The feature level that the next entry is to found the cluster at; 0 for none. */
+    /** The cluster's initial feature level, to be set by the next entry; 0 for none. */
     private final AtomicInteger foundingLevel = new AtomicInteger();
 
     public Proposer(ReplicatedLog log, ClusterClock clock) {
@@ -68,15 +68,15 @@ public final class Proposer {
         this.term = term;
     }
 
-    /** This node leads no more: what was not appended is answered so. */
+    /** Called when this node is no longer the leader. Refuses the requests that were not appended yet. */
     void stop() {
         term = 0;
         drain();
     }
 
     /**
-     * Runs a task that submits several requests, which then can share an entry: nothing is appended before the task ends,
-     * unless another thread appends at that moment.
+     * Runs a task that submits several requests, so that they can share an entry. Nothing is appended until the task
+     * ends, unless another thread is already appending.
      */
     public void gather(Runnable submissions) {
         boolean first = rounds.getAndIncrement() == 0;
@@ -90,7 +90,7 @@ public final class Proposer {
     }
 
     /**
-     * Puts a request into the log soon; its answer comes when it is applied, or can't be. Sessions take turns, one request
+     * Queues a request for the log. It is answered when its entry is applied or fails. Sessions take turns, one request
      * each; the requests of one session stay in order.
      */
     public void submit(DecodedRequest request, boolean isPriority, Answer.Sink sink) {
@@ -111,13 +111,13 @@ public final class Proposer {
         drain();
     }
 
-    /** Lets time pass in the log, by an empty entry if nothing else comes. */
+    /** Advances cluster time in the log, with an empty entry if no request is queued. */
     void tick() {
         tickWanted = true;
         drain();
     }
 
-    /** Puts into the log at what feature level the cluster is founded. */
+    /** Proposes the cluster's initial feature level. */
     void found(int level) {
         foundingLevel.set(level);
         drain();
@@ -128,7 +128,7 @@ public final class Proposer {
         return waiting.get();
     }
 
-    /** Proposes as much as may be under way; one thread at a time, whichever finds nobody at it. */
+    /** Proposes entries up to the in-flight limit. If another thread is already proposing, it does the work. */
     private void drain() {
         if (rounds.getAndIncrement() == 0) {
             proposeAll();
@@ -180,7 +180,7 @@ public final class Proposer {
         }
         tickWanted = false;
         underWay.incrementAndGet();
-        // Every request of the batch was received before this, so the entry's time proves something to its sender.
+        // The clock is read after all requests of the batch were received; clients rely on this order.
         Entry entry = new Entry(clock.now(), requests, founding);
         log.append(leading, EntryCodec.encode(entry.timeMillis(), encoded, founding), new Batch(entry, sinks));
         return true;
@@ -203,7 +203,7 @@ public final class Proposer {
         private final Entry entry;
         private final List<Answer.Sink> sinks;
         private final long madeNanos = System.nanoTime();
-        /** How many of them have been answered. */
+        /** The number of requests answered so far. */
         private int answered;
 
         private boolean over;
@@ -213,12 +213,12 @@ public final class Proposer {
             this.sinks = sinks;
         }
 
-        /** What was appended, so that this node need not decode it again. */
+        /** The appended entry, kept so that this node need not decode it again. */
         public Entry entry() {
             return entry;
         }
 
-        /** How long ago it was made. */
+        /** The time since this batch was created. */
         public long ageNanos() {
             return System.nanoTime() - madeNanos;
         }
@@ -234,7 +234,7 @@ public final class Proposer {
         @Override
         public void failed() {
             while (answered < sinks.size()) {
-                // Counted first: one that can't be answered must not keep the others from being.
+                // Increment first: a sink that throws must not prevent the remaining answers.
                 Answer.Sink next = sinks.get(answered++);
                 try {
                     next.answer(Answer.unknown("this node does not know what became of the request; ask again"));

@@ -1,8 +1,8 @@
 /**
- * What only the leader does: it batches requests into log entries, keeps the cluster's clock, proposes an entry when a deadline has
- * passed, and limits the memory in use. What must happen before a new leader may serve is here too.
+ * The leader's tasks: batching requests into log entries, keeping cluster time, proposing an entry when a deadline has
+ * passed, and limiting memory use. This package also prepares a new leader to serve clients.
  *
- * <p>Nothing here knows the streams of clients.
+ * <p>This package does not depend on client streams.
  */
 @NullMarked
 package io.whatnot.core.engine.leader;

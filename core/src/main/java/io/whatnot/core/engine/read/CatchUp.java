@@ -15,18 +15,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Holds back what needs a newer state than this node has: SESSION and NODE reads, new watches, requests of sessions that
- * this node does not know yet.
+ * Delays calls that need a newer state than this node has: SESSION and NODE reads, new watches, and requests of
+ * sessions that this node does not know yet.
  *
- * <p>A node that has just started has an empty state, or an old one from its disk. Nobody is shown it. The node first has a
- * leader confirm how far the log is, and applies as much. After that it serves its state for as long as it runs, also when
- * it can't reach the others.
+ * <p>A node that has just started has an empty state, or a stale state from its disk. Clients never see that state. The
+ * node first gets a read index from the leader and applies the log up to it. After that it serves its state for as long
+ * as it runs, even when it cannot reach the other nodes.
  */
 public final class CatchUp {
     /** The most reads, watches and requests that may wait on a node. */
     static final int WAITING_MAX = 50_000;
 
-    /** How long each of them waits at most. */
+    /** The maximum time that a call waits. */
     static final long WAIT_MILLIS_MAX = 5_000;
 
     private static final long ASK_AGAIN_MILLIS = 50;
@@ -48,9 +48,9 @@ public final class CatchUp {
     private volatile boolean closed;
 
     /**
-     * Of a node that has not caught up yet.
+     * Creates the instance for a node that has not caught up yet.
      *
-     * @param executor runs what has waited
+     * @param executor runs the delayed calls
      */
     public CatchUp(NamespaceStateMachine machine, ReplicatedLog log, Scheduler scheduler, Executor executor) {
         this.machine = machine;
@@ -59,7 +59,7 @@ public final class CatchUp {
         this.executor = executor;
     }
 
-    /** Asks how far the log is, again and again until there is an answer. */
+    /** Requests a read index, and retries until it succeeds. */
     public void start() {
         if (caughtUp || closed) {
             return;
@@ -72,7 +72,7 @@ public final class CatchUp {
 
             private final AtomicBoolean failed = new AtomicBoolean();
 
-            /** However often it is told so it asks again once: questions that double would fill the memory. */
+            /** Retries only once, even if called repeatedly: multiplying retries would exhaust memory. */
             @Override
             public void failed(String why) {
                 if (failed.compareAndSet(false, true)) {
@@ -87,7 +87,7 @@ public final class CatchUp {
         }
     }
 
-    /** This node has applied what was committed when it started. */
+    /** Records that this node has applied all entries that were committed when it started. */
     public void done() {
         caughtUp = true;
         applied(machine.state());
@@ -102,7 +102,10 @@ public final class CatchUp {
         return caughtUp && machine.state().revision() >= minRevision;
     }
 
-    /** Runs one of the two on the executor: when {@link #has} is true, or when it was not for too long. */
+    /**
+     * Runs {@code reached} once {@link #has} is true, or {@code givenUp} on timeout or if too many calls are waiting.
+     * Both run on the executor.
+     */
     public void whenApplied(long minRevision, Consumer<State> reached, Runnable givenUp) {
         if (!has(minRevision)) {
             synchronized (this) {
@@ -136,7 +139,7 @@ public final class CatchUp {
         givenUp.forEach(each -> executor.execute(each.givenUp));
     }
 
-    /** This node has applied more. */
+    /** Resumes the calls whose revision this node has now applied. */
     public void applied(State state) {
         List<Waiting> reached = List.of();
         synchronized (this) {
@@ -150,7 +153,7 @@ public final class CatchUp {
         }
     }
 
-    /** Why something that needs that revision is refused. */
+    /** The refusal for a call that gave up waiting for {@code minRevision}. */
     public Refused refusal(long minRevision) {
         return new Refused(
                 ErrorCode.UNAVAILABLE,

@@ -40,8 +40,8 @@ public final class HeldStates {
     }
 
     /**
-     * An id that no other node uses for another state, nor this node before a restart: a client may ask any node for the next
-     * page. Revisions are spread over all numbers by the golden ratio, as in Knuth's multiplicative hashing.
+     * Computes an id that does not name a different state on another node, or on this node before a restart. A client
+     * may ask any node for the next page. Revisions are spread by the golden ratio (Knuth's multiplicative hashing).
      */
     private static long name(long revision, long number) {
         return Math.max(1, (revision * 0x9E3779B97F4A7C15L ^ number) & Long.MAX_VALUE);

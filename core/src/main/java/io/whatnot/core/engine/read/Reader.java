@@ -19,10 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers reads on any node. A LINEARIZABLE read waits until this node has applied what was committed when it came
- * (ReadIndex, Ongaro 2014, section 6.4); all that come while one such question is under way share the next. A SESSION
- * read waits until this node is as new as the session has seen. A NODE read waits only on a node that has just started:
- * see {@link CatchUp}. None takes a lock or holds up the log.
+ * Answers reads on any node. A LINEARIZABLE read waits until this node has applied all entries committed before the
+ * read arrived (ReadIndex, Ongaro 2014, section 6.4). Reads that arrive during a ReadIndex request share the next
+ * request. A SESSION read waits for the latest revision that the session has seen. A NODE read waits only on a node
+ * that has just started: see {@link CatchUp}. No read takes a lock or blocks the log.
  */
 public final class Reader {
     private static final Logger LOG = LoggerFactory.getLogger(Reader.class);
@@ -63,13 +63,13 @@ public final class Reader {
     }
 
     /**
-     * Answers from the state as it is when everything committed by now is applied.
+     * Answers once this node has applied all entries committed before this call.
      *
-     * @param user who asks; empty if he has not shown who he is
+     * @param user the caller; empty if not authenticated
      */
     public void linearizable(Query query, String user, Answer.Sink sink) {
-        // The time is read before leadership is proven and after the call was received; it counts only if this node
-        // leads in the same term all the while.
+        // Read the time after receiving the call and before confirming leadership. The time is valid only if this node
+        // remains the leader in the same term throughout.
         long term = ticker.term();
         LinearizableRead read = new LinearizableRead(query, user, term, clock.now(), sink);
         boolean first;
@@ -133,12 +133,12 @@ public final class Reader {
                 () -> sink.answer(new Answer(catchUp.refusal(minRevision), 0, true)));
     }
 
-    /** Answers from whatever this node has, unless it has just started. */
+    /** Answers from this node's current state. Waits only if the node has just started. */
     public void node(Query query, String user, Answer.Sink sink) {
         session(0, query, user, sink);
     }
 
-    /** Those who flooded this node with reads and are gone must not keep others waiting. */
+    /** Skips the reads of disconnected clients, so that a flood of abandoned reads does not delay other clients. */
     private void answer(State state, Query query, String user, long timeMillis, Answer.Sink sink) {
         if (!sink.isWanted()) {
             return;
@@ -156,7 +156,7 @@ public final class Reader {
         sink.answer(answer);
     }
 
-    /** The pages of a listing are of one revision; what of it the viewer may see goes by what he may now. */
+    /** All pages of a listing show the same revision, filtered by the viewer's current rights. */
     private Answer answer(State state, Query query, Viewer viewer, long timeMillis) {
         if (!(query instanceof Query.List list)) {
             return new Answer(Queries.answer(state, query, viewer), timeMillis, false);

@@ -8,13 +8,13 @@ import io.whatnot.core.protocol.v1.V1;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event as watchers get it, with what decides which watchers get it. The message is made once and shared by all
- * connections and the history. Two of these are equal only if they are the same object, which makes lists of them cheap to compare.
+ * An encoded event, with the fields used to match it to watches. The message is built once and shared by all
+ * connections and the history. Equality is by identity, so lists of events are cheap to compare.
  */
 public final class EncodedEvent {
     public final AbsolutePath path;
     public final Change change;
-    /** With the previous value. */
+    /** The message, including the previous value. */
     public final V1.Event message;
 
     private V1.@Nullable Event withoutPrevious;
@@ -29,12 +29,12 @@ public final class EncodedEvent {
         return new EncodedEvent(event.path(), event.change(), EventCodec.encode(event, true));
     }
 
-    /** The event that {@link #message} was. */
+    /** Restores an event from its {@link #message}. */
     public static EncodedEvent of(V1.Event message) {
         return new EncodedEvent(AbsolutePath.parse(message.getPath()), EventCodec.decode(message.getChange()), message);
     }
 
-    /** The message for a watch that asked for previous values, or did not. */
+    /** The message with or without the previous value. */
     public V1.Event message(boolean previousValue) {
         if (previousValue || !message.hasPrevious()) {
             return message;

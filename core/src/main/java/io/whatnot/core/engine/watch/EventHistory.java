@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
  * The latest events of one namespace on this node, so that a watch can continue where it was. They are kept encoded in a few large
  * arrays, the chunks: a hundred thousand events cost the garbage collector next to nothing. A watch that catches up decodes them.
  *
- * <p>Bounded by count and bytes. What no longer fits is forgotten from the oldest on, and a watch that would need it is told
+ * <p>Bounded by count and bytes. The oldest events are discarded first, and a watch that needs them ends with
  * COMPACTED. Not thread-safe.
  */
 public final class EventHistory {
-    /** A full history has at least this many chunks, so that giving one back costs little history. */
+    /** A full history has at least this many chunks, so that freeing a chunk discards few events. */
     private static final int CHUNKS_MIN = 32;
 
     private static final int CHUNK_BYTES_MIN = 1 << 10;
     private static final int CHUNK_BYTES_MAX = 256 << 10;
 
-    /** Before the events of a revision: its number, how many bytes and events follow, whether the namespace was dropped. */
+    /** The header of a revision: its number, byte count, event count, and whether the namespace was dropped. */
     private static final int HEADER_BYTES = Long.BYTES + 2 * Integer.BYTES + 1;
 
     /**
@@ -41,10 +41,10 @@ public final class EventHistory {
      */
     public record Changes(long revision, List<EncodedEvent> events, boolean dropped) {}
 
-    /** Whole revisions, one after the other. */
+    /** A sequence of complete revisions. */
     private static final class Chunk {
         final byte[] bytes;
-        /** What is before was forgotten. */
+        /** The offset of the oldest revision that has not been discarded. */
         int start;
 
         int end;
@@ -58,7 +58,7 @@ public final class EventHistory {
     private final int eventsMax;
     private final long bytesMax;
     private final Deque<Chunk> chunks = new ArrayDeque<>();
-    /** Of a forgotten chunk, for the next one: a history that is full makes no garbage. */
+    /** The array of a discarded chunk, reused for the next chunk so that a full history creates no garbage. */
     private byte @Nullable [] spare;
 
     private long floor;
@@ -68,7 +68,7 @@ public final class EventHistory {
     /**
      * An empty history.
      *
-     * @param floor the revision before the first it can have
+     * @param floor the history contains only revisions after this one
      */
     public EventHistory(long floor, int eventsMax, long bytesMax) {
         this.floor = floor;
@@ -76,7 +76,7 @@ public final class EventHistory {
         this.bytesMax = bytesMax;
     }
 
-    /** Adds what happened, and forgets what no longer fits. The latest revision is kept whatever its size. */
+    /** Adds a revision and discards the oldest ones that no longer fit. The latest is kept whatever its size. */
     public void add(Changes added) {
         int size = 0;
         for (EncodedEvent event : added.events) {
@@ -105,7 +105,7 @@ public final class EventHistory {
         }
     }
 
-    /** The chunk to write so many bytes to. */
+    /** Returns a chunk with room for {@code size} bytes. */
     private Chunk chunkFor(int size) {
         Chunk last = chunks.peekLast();
         if (last != null && last.bytes.length - last.end >= size) {
@@ -148,7 +148,7 @@ public final class EventHistory {
                 .order(ByteOrder.LITTLE_ENDIAN); // as protobuf writes
     }
 
-    /** Forgets the oldest chunk and gives its memory back. False if there is none. */
+    /** Discards the oldest chunk and frees its memory. Returns false if there is none. */
     boolean shrink() {
         Chunk oldest = chunks.peek();
         if (oldest == null) {
@@ -162,7 +162,7 @@ public final class EventHistory {
         return true;
     }
 
-    /** The revision that a watch can continue after, at the earliest. */
+    /** The oldest revision after which a watch can resume. */
     public long floor() {
         return floor;
     }
@@ -172,7 +172,7 @@ public final class EventHistory {
         return bytes;
     }
 
-    /** Reads what happened after a revision. To be used before anything else is added. */
+    /** Returns a reader for the changes after a revision. It is valid only until the next addition. */
     public Reader after(long revision) {
         return new Reader(revision);
     }

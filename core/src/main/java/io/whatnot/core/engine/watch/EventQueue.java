@@ -9,14 +9,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings events from the apply thread, which adds, to the watch hub, which takes. The apply thread only links them here: they are
- * encoded later, many at once. Bounded: when the hub can't keep up at all, events are given up, and the hub learns up to where.
+ * Passes events from the apply thread to the watch hub. The apply thread only queues references; the hub encodes the
+ * events later, in batches. When the queue is full, events are dropped and the hub learns the last dropped revision.
  */
 public final class EventQueue {
-    /** Beyond this many events, watches that keep up are served from the history: it has less to do for each event. */
+    /** Above this many queued events, live watches are served from the history, which costs less per event. */
     public static final int LONG = 20_000;
 
-    /** This many are encoded even if nobody watches. */
+    /** The number of queued events at which the hub encodes them even if no watch matches. */
     private static final int BATCH = 1_000;
 
     /** About how much memory an event takes apart from its values. */
@@ -24,10 +24,10 @@ public final class EventQueue {
 
     private static final long BATCH_BYTES = (long) BATCH * EVENT_BYTES;
 
-    /** What the hub takes. */
+    /** An item in the queue. */
     public sealed interface Item permits Entry, Gap {}
 
-    /** What one entry of the log brought about, up to that revision. */
+    /** The effects of one log entry, up to {@code revision}. */
     public record Entry(
             long revision,
             List<WatchEvent> events,
@@ -36,7 +36,7 @@ public final class EventQueue {
             long bytes)
             implements Item {}
 
-    /** Events that the hub will never see: all up to a revision. */
+    /** Marks dropped events, up to a revision. */
     public static final class Gap implements Item {
         private static final long TAKEN = -1;
         private final AtomicLong upTo;
@@ -50,7 +50,7 @@ public final class EventQueue {
             return old != TAKEN && upTo.compareAndSet(old, revision);
         }
 
-        /** Up to where it reaches; it can't grow any more. */
+        /** Returns the last revision of the gap. The gap cannot be extended afterwards. */
         public long take() {
             return upTo.getAndSet(TAKEN);
         }
@@ -69,7 +69,7 @@ public final class EventQueue {
 
     // ---- by the apply thread
 
-    /** Adds what an entry brought about, or makes a gap of it if there is no room. */
+    /** Adds the effects of an entry, or a gap if the queue is full. */
     public void add(Applied applied) {
         long size = 0;
         for (WatchEvent event : applied.events()) {
@@ -87,7 +87,7 @@ public final class EventQueue {
         items.add(new Entry(applied.revision(), applied.events(), applied.dropped(), applied.accessChanges(), size));
     }
 
-    /** All events up to that revision are lost, as far as they are not in the queue. */
+    /** Marks all events up to {@code revision} as lost, except those already queued. */
     public void skipTo(long revision) {
         if (last == null || !last.extend(revision)) {
             last = new Gap(revision);
@@ -97,7 +97,7 @@ public final class EventQueue {
 
     // ---- by any thread
 
-    /** Whether there is enough for a turn of the hub even if nobody watches. */
+    /** Whether enough events are queued to wake the hub even if no watch matches. */
     public boolean isWorthATurn() {
         return events.get() >= BATCH || bytes.get() >= BATCH_BYTES;
     }

@@ -15,11 +15,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The histories of all namespaces on this node. Each has its own bounds, so that a noisy namespace costs another
- * nothing. All together have one bound, at the expense of the largest. Not thread-safe.
+ * The histories of all namespaces on this node. Each has its own limits, so a busy namespace does not evict the events
+ * of another. If the total limit is exceeded, the largest history shrinks. Not thread-safe.
  */
 public final class Histories {
-    /** The most events, and the most bytes, of a namespace, and the most bytes of all. */
+    /** The event and byte limits per namespace, and the byte limit for all namespaces together. */
     public record Bounds(int eventsMax, long bytesMax, long totalBytesMax) {
         public static final Bounds DEFAULT = of(HeapBudget.own());
 
@@ -32,7 +32,7 @@ public final class Histories {
         }
     }
 
-    /** Of one namespace, what happened at one revision. */
+    /** The changes in one namespace at one revision. */
     record Dispatch(String namespace, Changes changes) {}
 
     /** The most namespaces that are remembered after they were dropped. */
@@ -40,18 +40,18 @@ public final class Histories {
 
     private final Bounds bounds;
     private final Map<String, EventHistory> histories = new HashMap<>();
-    /** In the order in which they were dropped. */
+    /** The dropped namespaces, oldest first. */
     private final Set<String> dropped = new LinkedHashSet<>();
 
     private long bytes;
-    /** That of namespaces without a history. */
+    /** The floor for namespaces without a history. */
     private long floor;
 
     public Histories(Bounds bounds) {
         this.bounds = bounds;
     }
 
-    /** Forgets everything: nothing is known of what happened up to that revision. */
+    /** Discards all histories. Events up to {@code revision} are no longer available. */
     void restart(long revision) {
         floor = revision;
         histories.clear();
@@ -59,7 +59,7 @@ public final class Histories {
         bytes = 0;
     }
 
-    /** Adds what an entry brought about; returns it by revision and namespace, in order. */
+    /** Adds the effects of an entry, and returns them in order, grouped by revision and namespace. */
     public List<Dispatch> add(List<WatchEvent> events, List<Applied.Dropped> drops) {
         List<Dispatch> added = byRevision(events);
         drops.forEach(drop -> markDropped(added, drop));
@@ -102,7 +102,7 @@ public final class Histories {
         return added;
     }
 
-    /** The drop comes with the events of its revision, or alone if there are none. */
+    /** Marks the drop in the dispatch of its revision and namespace, or adds a dispatch without events. */
     private static void markDropped(List<Dispatch> added, Applied.Dropped drop) {
         int at = 0;
         while (at < added.size() && added.get(at).changes.revision() < drop.revision()) {
@@ -118,7 +118,7 @@ public final class Histories {
         added.add(at, new Dispatch(drop.namespace(), new Changes(drop.revision(), List.of(), true)));
     }
 
-    /** Frees a tenth, so that the largest need not be looked for again with every entry. */
+    /** Shrinks to 90% of the limit, to avoid searching for the largest history at every entry. */
     private void shrinkLargest() {
         long target = bounds.totalBytesMax - bounds.totalBytesMax / 10;
         while (bytes > target) {
@@ -151,7 +151,7 @@ public final class Histories {
         }
     }
 
-    /** How much memory all take. */
+    /** The memory usage of all histories, in bytes. */
     public long bytes() {
         return bytes;
     }
@@ -162,7 +162,7 @@ public final class Histories {
         return histories.get(namespace);
     }
 
-    /** The revision that a watch can continue after, at the earliest. */
+    /** The oldest revision after which a watch can resume. */
     public long floor(String namespace) {
         EventHistory history = histories.get(namespace);
         return history == null ? floor : history.floor();

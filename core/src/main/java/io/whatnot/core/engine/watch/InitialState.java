@@ -11,9 +11,9 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * The elements that a watch begins with, as they were at one revision, on their way to its client in parts. What can't be
- * sent at once is held for a while under a name of {@link HeldStates}, and lost after that: a client that doesn't read must not
- * keep old states in memory.
+ * Sends a watch's initial elements, as of one revision, to its client in parts. If they cannot all be sent at once,
+ * {@link HeldStates} keeps the state for a limited time: a client that does not read must not keep old states in
+ * memory.
  */
 final class InitialState {
     private static final int PART_BYTES = 128 << 10;
@@ -21,10 +21,10 @@ final class InitialState {
     private final State state;
     private final HeldStates heldStates;
     private final Iterator<Elements.Placed> left;
-    /** What it is held under; 0 if it isn't. */
+    /** The state's id in {@link HeldStates}; 0 if it is not held. */
     private long view;
 
-    /** What of the state a watch covers. */
+    /** Selects the elements that the watch covers. */
     InitialState(State state, Watch watch, HeldStates heldStates) {
         this.state = state;
         this.heldStates = heldStates;
@@ -59,19 +59,19 @@ final class InitialState {
         };
     }
 
-    /** Whether it was not read in time, or too many are being read. */
+    /** Whether the state was evicted, because the client did not read it in time or too many states are held. */
     boolean isLost() {
         return view != 0 && heldStates.get(view) == null;
     }
 
-    /** Keeps what is left for later. */
+    /** Holds the state so that the remaining parts can be sent later. */
     void hold() {
         if (view == 0) {
             view = heldStates.hold(state);
         }
     }
 
-    /** It is not wanted any more. */
+    /** Releases the state if it is held. */
     void release() {
         if (view != 0) {
             heldStates.release(view);
@@ -79,7 +79,7 @@ final class InitialState {
         }
     }
 
-    /** Sends one part; whether it was the last. */
+    /** Sends one part; returns true if it was the last. */
     boolean sendPart(Watch watch) {
         V1.State.Builder part = V1.State.newBuilder().setWatch(watch.id).setRevision(watch.cursor);
         int bytes = 0;

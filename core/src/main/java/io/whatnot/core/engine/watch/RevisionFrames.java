@@ -4,11 +4,11 @@ import io.whatnot.core.engine.EncodedEvent;
 import io.whatnot.core.protocol.v1.V1;
 import java.util.List;
 
-/** Puts the events of one revision into frames, each for all watches of a connection that get the same events. */
+/** Packs the events of one revision into frames. Watches of a connection that get the same events share a frame. */
 final class RevisionFrames {
     private static final int FRAME_BYTES = 1 << 20;
 
-    /** The same events, in the same form. */
+    /** The events to send, with or without previous values. Watches with equal selections share frames. */
     record Selection(List<EncodedEvent> events, boolean previousValue) {}
 
     private RevisionFrames() {}

@@ -16,23 +16,23 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One watch of one connection, and how far it has got. Only the hub's one thread touches it. */
+/** A watch of a connection, and its position. Used only by the hub's thread. */
 final class Watch {
-    /** Where its next events come from. */
+    /** The delivery phase of a watch. */
     enum Phase {
-        /** Nowhere yet: this node is not as new as the watch wants. */
+        /** This node has not yet applied the revision that the watch requires. */
         WAITING,
         /** The initial state is being sent. */
         STATE,
-        /** The history, for the client or its connection could not take events as they came. */
+        /** Events come from the history, because the client or its connection could not keep up. */
         BEHIND,
-        /** Each entry as it is applied. */
+        /** Events are sent as entries are applied. */
         LIVE,
-        /** Nowhere: it is over. */
+        /** The watch has ended. */
         ENDED
     }
 
-    /** More credit than this is as good as this. */
+    /** Credit is capped at this value. */
     private static final long CREDIT_MAX = 1L << 40;
 
     final WatchConnection connection;
@@ -44,15 +44,15 @@ final class Watch {
     final boolean previousValue;
 
     Phase phase = Phase.WAITING;
-    /** Everything that matters up to this revision was sent. */
+    /** All matching events up to this revision have been sent. */
     long cursor;
-    /** How many bytes more may be sent; a revision once begun is sent whole, so it may get below 0. */
+    /** The bytes that may still be sent. Can become negative, because a revision is always sent completely. */
     long credit;
     /** What is left to send of the initial state. */
     @Nullable
     InitialState initial;
 
-    /** What its client may watch, if that is not all below the path; else null. */
+    /** The rights that filter events; null if the client may watch everything below the path. */
     private @Nullable Rights rights;
     /** The revision up to which changes of rights were taken into account. */
     private long rightsRevision;
@@ -77,9 +77,9 @@ final class Watch {
     }
 
     /**
-     * What a client asked for.
+     * Creates a watch from a client's request.
      *
-     * @throws IllegalArgumentException if its name, its path or what it is to be told breaks a rule
+     * @throws IllegalArgumentException if the namespace, path or options are invalid
      */
     static Watch of(WatchConnection connection, long id, V1.StartWatch start) {
         if (start.getInitialState() && start.getAfter() != 0) {
@@ -93,7 +93,7 @@ final class Watch {
         return new Watch(
                 connection,
                 id,
-                new NamespaceCommand.Create(start.getNamespace()).namespace(), // whose rules about names hold
+                new NamespaceCommand.Create(start.getNamespace()).namespace(), // validates the name
                 AbsolutePath.parse(start.getPath()),
                 start.getRecursive(),
                 changes(start.getChangesList()),
@@ -110,17 +110,17 @@ final class Watch {
         return changes;
     }
 
-    /** Its client can take so many bytes more. */
+    /** Allows {@code bytes} more bytes to be sent to the client. */
     void addCredit(long bytes) {
         credit = Math.min(credit + bounded(bytes), CREDIT_MAX);
     }
 
-    /** The number is unsigned: clients that want no limit send the largest there is. */
+    /** Credit is unsigned: clients that want no limit send the maximum value. */
     private static long bounded(long bytes) {
         return bytes < 0 ? CREDIT_MAX : Math.min(bytes, CREDIT_MAX);
     }
 
-    /** Goes by other rights from a revision on. Tells why the watch is over, if its client may not watch the path any more; else null. */
+    /** Applies new rights from a revision on. Returns a refusal if the client may no longer watch, otherwise null. */
     @Nullable
     Refused revise(long revision, Access access) {
         if (revision <= rightsRevision) {
@@ -142,7 +142,7 @@ final class Watch {
                                 + " as of revision " + revision + "; ask an administrator of the cluster");
     }
 
-    /** Whether its client may be told of what happens at a path that it covers. */
+    /** Whether the client may see events at a path that this watch covers. */
     boolean mayTell(AbsolutePath changed) {
         return rights == null || rights.allows(Right.WATCH, namespace, changed);
     }
@@ -152,7 +152,7 @@ final class Watch {
                 && (recursive ? event.path().startsWith(path) : event.path().equals(path));
     }
 
-    /** Whether there is room for more at both its own end and its connection's. */
+    /** Whether the watch has credit left and its connection has room. */
     boolean hasRoom() {
         return credit > 0 && connection.hasRoom();
     }

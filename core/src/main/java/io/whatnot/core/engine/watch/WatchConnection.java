@@ -17,41 +17,41 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** The node's end of one watch stream: its watches, and what is on its way to the client. */
+/** The server side of one watch stream: its watches and its outgoing replies. */
 final class WatchConnection implements UnreadBytes.Client {
-    /** Beyond so many bytes on their way the hub sends no more, and serves its watches from the history later. */
+    /** At this many queued bytes the hub stops sending, and later serves the watches from the history. */
     static final long ROOM_BYTES = 1 << 20;
 
-    /** With more bytes than this of answers to its calls on their way, the client asks and does not read. */
+    /** The limit on queued answer bytes for a client that sends calls but does not read. */
     private static final long ANSWER_BYTES_MAX = 16L << 20;
 
     private final FrameStream<V1.WatchReply> stream;
     final Peer peer;
     private final Outbox<V1.WatchReply, V1.WatchReply> outbox;
     final Map<Long, Watch> watches = new HashMap<>();
-    /** Those of them that are not live. */
+    /** The watches that are not live. */
     final Set<Watch> behind = new LinkedHashSet<>();
-    /** How many bytes of {@link #outbox} answer calls. Nobody gives credit for them. */
+    /** The bytes in {@link #outbox} that are answers to calls. Credit does not limit them. */
     private final AtomicLong answerBytes = new AtomicLong();
 
-    /** Where its client was told that the members are. */
+    /** The member endpoints last sent to the client. */
     List<String> toldMembers = List.of();
 
     private final AtomicBoolean cutOff = new AtomicBoolean();
     private final Counters counters;
     private final UnreadBytes unread;
-    /** Whether it is to go on with its watches after what waits; for the hub's thread alone. */
+    /** Whether a catch-up task is queued for this connection. Used only by the hub's thread. */
     boolean catchUpWanted;
 
     private final Consumer<WatchConnection> roomAgain;
-    /** Whether somebody was told that there is no room. */
+    /** Whether {@link #hasRoom} found the connection full, so that {@link #roomAgain} must be called. */
     private volatile boolean roomWanted;
 
     /**
      * A connection without watches.
      *
-     * @param peer who is at the other end
-     * @param roomAgain called when there is room after {@link #hasRoom} said no, by the thread that sends
+     * @param peer the client
+     * @param roomAgain called by the sending thread when there is room again after {@link #hasRoom} returned false
      */
     WatchConnection(
             FrameStream<V1.WatchReply> stream,
@@ -72,7 +72,7 @@ final class WatchConnection implements UnreadBytes.Client {
             return true;
         }
         roomWanted = true;
-        return outbox.bytes() < ROOM_BYTES; // all may have been sent just before
+        return outbox.bytes() < ROOM_BYTES; // the outbox may have drained in the meantime
     }
 
     private V1.WatchReply pack(List<V1.WatchReply> replies) {
@@ -99,12 +99,12 @@ final class WatchConnection implements UnreadBytes.Client {
         unread.sentTo(this);
     }
 
-    /** Whether the client leaves so much of what its calls were answered unread that it is to be cut off. */
+    /** Whether the client has so many unread answers that it must be disconnected. */
     boolean leavesAnswersUnread() {
         return answerBytes.get() > ANSWER_BYTES_MAX && !stream.isReady();
     }
 
-    /** The client has read; sends what waits. */
+    /** Sends queued replies when the stream is writable again. */
     void ready() {
         outbox.send();
     }

@@ -42,30 +42,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells watchers what happens on this node, be it leader, follower or learner.
+ * Delivers events to the watches on this node, whether it is a leader, follower or learner.
  *
- * <p>The apply thread puts what an entry brought about into the {@link EventQueue} and goes on; everything else happens on one
- * thread of the hub's own. That thread is woken if a watch may match, and otherwise only for many events at once, to encode them into the
- * {@link Histories}. A watch that keeps up gets events as entries are applied. One that doesn't, because its
- * client gives no credit or its connection is full, is left behind, which costs nobody anything, and is served from the
- * history when there is room again. When the history no longer reaches back to where it was, it is told COMPACTED.
- * Nothing is ever left out silently.
+ * <p>The apply thread only adds an entry's effects to the {@link EventQueue}; the hub's own thread does the rest. That
+ * thread wakes if a watch may match, or to encode a batch of events into the {@link Histories}. A live watch gets
+ * events as entries are applied. A watch falls behind if it has no credit or its connection is full. It then delays no
+ * other watch, and is served from the history when there is room again. If the history no longer covers its position,
+ * it ends with COMPACTED. Events are never skipped silently.
  *
- * <p>All events of a revision go together, whatever they cost; so a watch's credit and a connection's room are bounds
- * that are overdrawn by one revision at most.
+ * <p>All events of a revision are sent together, whatever their size. So a watch's credit and a connection's buffer
+ * limit can be exceeded by at most one revision.
  */
 public final class WatchHub {
     private static final Logger LOG = LoggerFactory.getLogger(WatchHub.class);
 
-    /** The most watches of a connection. */
+    /** The maximum number of watches per connection. */
     static final int WATCHES_MAX = 10_000;
 
-    /** How often a connection is told how far it is, at least. */
+    /** The interval between progress notifications to a connection. */
     private static final long PROGRESS_MILLIS = 500;
 
-    /** How many revisions are looked at for one watch before it is another's turn. */
+    /** The number of revisions read for a watch before other watches get a turn. */
     private static final int TURN = 1_000;
-    /** The most frames of one connection that may wait to be dealt with. */
+    /** The maximum number of unprocessed frames per connection. */
     private static final int FRAMES_WAITING_MAX = 10_000;
 
     private final String clusterName;
@@ -87,11 +86,11 @@ public final class WatchHub {
 
     private final Set<WatchConnection> connections = new LinkedHashSet<>();
     private final WatchIndex<Watch> live = new WatchIndex<>(watch -> watch.changes);
-    /** Everything up to this revision has been told to those that are live. */
+    /** All events up to this revision have been sent to the live watches. */
     private long dispatched;
 
     private final AtomicInteger watchCount = new AtomicInteger();
-    /** As of the last progress: watches that have not been told everything, and how far the last of them is behind. */
+    /** The number of watches that are behind, and their largest lag, as of the last progress notification. */
     private volatile int behindCount;
 
     private volatile long revisionsBehind;
@@ -129,12 +128,12 @@ public final class WatchHub {
         return watchCount.get();
     }
 
-    /** How many watches are behind: their client does not read as fast as there are events. As of half a second ago. */
+    /** The number of watches that are behind because their clients read too slowly. Updated every half second. */
     public int behindCount() {
         return behindCount;
     }
 
-    /** By how many revisions the watch is behind that is furthest behind. As of half a second ago. */
+    /** The lag of the slowest watch, in revisions. Updated every half second. */
     public long revisionsBehind() {
         return revisionsBehind;
     }
@@ -145,7 +144,7 @@ public final class WatchHub {
     public void applied(Applied applied) {
         long epoch = Revision.epochOf(applied.revision());
         if (epoch != Revision.epochOf(added)) {
-            // What was told before may be forgotten: whoever watches is to begin anew.
+            // Changes sent in an earlier epoch may have been lost, so all watches must restart.
             queue.skipTo(Revision.startOf(epoch));
             wantTurn();
         }
@@ -157,7 +156,7 @@ public final class WatchHub {
         counters.add(Counter.EVENTS, applied.events().size());
         queue.add(applied);
         added = applied.revision();
-        // In this order: a watch that becomes live looks into the queue afterwards.
+        // Order matters: queue first, then check the watches. A watch becomes live first, then checks the queue.
         if (queue.isWorthATurn() || changesAccess || concernsWatches(applied)) {
             wantTurn();
         }
@@ -178,7 +177,7 @@ public final class WatchHub {
         return false;
     }
 
-    /** The state was replaced by a snapshot's: what happened in between is not known here. */
+    /** Called when a snapshot has replaced the state. This node does not have the events that it skipped. */
     public void restored(State state) {
         queue.skipTo(state.revision());
         added = state.revision();
@@ -191,7 +190,7 @@ public final class WatchHub {
         }
     }
 
-    // ---- on the hub's thread: telling what happened
+    // ---- on the hub's thread: dispatching events
 
     private void turn() {
         turnWanted.set(false);
@@ -199,15 +198,15 @@ public final class WatchHub {
         new ArrayList<>(connections).forEach(this::catchUp);
     }
 
-    /** Encodes everything that was added by now, and tells those that are live. */
+    /** Encodes all queued events and sends them to the live watches. */
     private void tellAll() {
-        long upTo = added; // before looking into the queue: all up to it is there by now
+        long upTo = added; // read before polling: all events up to this revision are already queued
         for (EventQueue.Item next = queue.poll(); next != null; next = queue.poll()) {
             if (next instanceof EventQueue.Gap gap) {
                 startAgain(gap.take());
             } else if (next instanceof EventQueue.Entry entry) {
                 if (queue.isLong() && !live.isEmpty()) {
-                    leaveAllBehind(); // many events are told faster when they are read from the history together
+                    leaveAllBehind(); // sending many events in batches from the history is faster
                 }
                 try {
                     dispatch(histories.add(entry.events(), entry.dropped()), entry.accessChanges());
@@ -223,7 +222,7 @@ public final class WatchHub {
         dispatched = Math.max(dispatched, upTo);
     }
 
-    /** Tells those that are live what an entry has brought about. A change of rights holds for its own revision already. */
+    /** Sends an entry's events to the live watches. A change of rights already applies to its own revision. */
     private void dispatch(List<Histories.Dispatch> added, List<Applied.AccessChange> accessChanges) {
         int next = 0;
         for (Applied.AccessChange change : accessChanges) {
@@ -249,7 +248,7 @@ public final class WatchHub {
         }
     }
 
-    /** What happened up to that revision is not known here. */
+    /** Restarts the histories, because events up to {@code revision} are missing on this node. */
     private void startAgain(long revision) {
         State state = machine.state();
         reviseRights(state.revision(), state.access());
@@ -258,7 +257,7 @@ public final class WatchHub {
         dispatched = Math.max(dispatched, revision);
     }
 
-    /** Has all be served from the history until they are where it is. */
+    /** Switches all live watches to reading from the history until they have caught up. */
     private void leaveAllBehind() {
         for (WatchConnection connection : connections) {
             for (Watch watch : connection.watches.values()) {
@@ -278,8 +277,8 @@ public final class WatchHub {
     }
 
     /**
-     * Tells watches what happened in a namespace at a revision. Those that have no room for it are removed from the index, and stay
-     * behind.
+     * Sends the changes of one namespace and revision to the matching watches. Watches without room are removed from
+     * the index and fall behind.
      */
     private void dispatch(WatchIndex<Watch> to, String namespace, Changes changes) {
         boolean single = changes.events().size() == 1; // nearly always: then all watches share the list
@@ -336,14 +335,14 @@ public final class WatchHub {
                         "namespace " + watch.namespace + " was dropped at revision " + revision));
     }
 
-    // ---- on the hub's thread: those that are not live
+    // ---- on the hub's thread: watches that are not live
 
-    /** Goes on with the watches of a connection that are behind, for a while. */
+    /** Runs one turn of catching up for the connection's watches that are behind. */
     private void catchUp(WatchConnection connection) {
         if (connection.behind.isEmpty() || !connection.hasRoom()) {
             return;
         }
-        tellAll(); // the history is to be complete, and new events must not wait for those that are behind
+        tellAll(); // completes the history; live watches must not wait for watches that are behind
         Map<String, List<Watch>> ready = new LinkedHashMap<>();
         for (Watch watch : new ArrayList<>(connection.behind)) {
             if (watch.phase == Watch.Phase.STATE) {
@@ -397,7 +396,7 @@ public final class WatchHub {
                 reached = next.revision();
             }
             reading.clear();
-            index.all(namespace, reading::add); // without those that had no room
+            index.all(namespace, reading::add); // excludes watches that had no room
             for (Watch watch : reading) {
                 if (watch.cursor <= reached) {
                     leaveBehind(index, watch, reached);
@@ -480,7 +479,7 @@ public final class WatchHub {
         }
     }
 
-    /** Tells every connection how far it is, and will again, even if this time fails. */
+    /** Sends progress to every connection. Schedules the next run first, in case this run fails. */
     private void progress() {
         scheduleProgress();
         tellAll();
@@ -528,7 +527,7 @@ public final class WatchHub {
                 : scheduler.schedule(PROGRESS_MILLIS, () -> executor.execute(this::progress));
     }
 
-    /** Clients that do nothing but watch are to find the members, too, when those they know are gone. */
+    /** Sets the members' endpoints, so that watch-only clients can also reconnect if the nodes they know are gone. */
     public void membersAre(List<String> endpoints) {
         members = endpoints;
     }
@@ -610,7 +609,7 @@ public final class WatchHub {
         }
     }
 
-    /** After all frames that wait: it goes through the connection's watches once, however often their client gives credit. */
+    /** Schedules one catch-up after all queued frames, however many of them add credit. */
     private void catchUpLater(WatchConnection connection) {
         if (!connection.catchUpWanted) {
             connection.catchUpWanted = true;
@@ -653,7 +652,7 @@ public final class WatchHub {
         connection.watches.put(id, watch);
         connection.behind.add(watch);
         watchCount.incrementAndGet();
-        // A node that has not come to the epoch of `after` has forgotten nothing: it is behind.
+        // If this node has not reached the epoch of `after`, it is only behind: wait instead of reporting COMPACTED.
         long least = Math.max(start.getMinRevision(), Revision.startOf(Revision.epochOf(start.getAfter())));
         if (catchUp.has(least)) {
             begin(watch, start);
@@ -665,7 +664,7 @@ public final class WatchHub {
         }
     }
 
-    /** This node is as new as the watch wants. */
+    /** Starts the watch, once this node has applied the revision that the watch requires. */
     private void begin(Watch watch, V1.StartWatch start) {
         if (watch.phase == Watch.Phase.ENDED) {
             return;

@@ -12,8 +12,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the watches that a path matters to, in the depth of the path plus their number. One thread uses it; any other may ask
- * {@link #hasMatching}.
+ * Finds the watches that match a path, in time proportional to the path's depth plus the number of matches. Used by one
+ * thread; other threads may call {@link #hasMatching}.
  *
  * @param <W> watches
  */
@@ -36,9 +36,9 @@ final class WatchIndex<W> {
     private final Function<W, Set<Change>> changes;
 
     /**
-     * No watches yet.
+     * Creates an empty index.
      *
-     * @param changes tells which changes a watch wants
+     * @param changes returns the kinds of change that a watch wants
      */
     WatchIndex(Function<W, Set<Change>> changes) {
         this.changes = changes;
@@ -74,7 +74,7 @@ final class WatchIndex<W> {
         }
     }
 
-    /** Whether nothing is left of the node. */
+    /** Removes the watch; returns true if the node is now empty. */
     private boolean remove(Node<W> node, AbsolutePath path, int depth, boolean recursive, W watch) {
         if (depth == path.depth()) {
             (recursive ? node.recursive : node.exact).remove(watch);
@@ -94,7 +94,7 @@ final class WatchIndex<W> {
         return node.isEmpty();
     }
 
-    /** Shows the watches of the path itself and the recursive ones at or above it. */
+    /** Visits the watches of the path itself and the recursive watches at or above it. */
     void matching(String namespace, AbsolutePath path, Consumer<W> visitor) {
         Node<W> node = namespaces.get(namespace);
         for (int depth = 0; node != null; depth++) {
@@ -107,7 +107,7 @@ final class WatchIndex<W> {
         }
     }
 
-    /** Whether {@link #matching} may show any that wants this change; if not, it surely shows none. By any thread. */
+    /** Whether {@link #matching} may find a watch for this change. Has no false negatives. Thread-safe. */
     boolean hasMatching(String namespace, AbsolutePath path, Change change) {
         Node<W> node = namespaces.get(namespace);
         for (int depth = 0; node != null; depth++) {
@@ -122,12 +122,12 @@ final class WatchIndex<W> {
         return false;
     }
 
-    /** Whether there are no watches. By any thread. */
+    /** Whether there are no watches. Thread-safe. */
     boolean isEmpty() {
         return namespaces.isEmpty();
     }
 
-    /** Shows all watches in a namespace. */
+    /** Visits all watches in a namespace. */
     void all(String namespace, Consumer<W> visitor) {
         all(namespaces.get(namespace), visitor);
     }

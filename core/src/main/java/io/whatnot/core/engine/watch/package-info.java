@@ -1,5 +1,5 @@
 /**
- * Events for watchers: the history that each node keeps, the open watches, and what is on its way to their clients.
+ * Event delivery to watchers: each node's event history, the open watches and their outgoing replies.
  *
  * <p>Answers to requests, and pushes to sessions, belong in {@code ingress}.
  */
