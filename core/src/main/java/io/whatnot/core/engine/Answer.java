@@ -67,7 +67,7 @@ public record Answer(Result result, long timeMillis, boolean notProposed) {
                 ? new Answer(state.recoveringRefusal(), 0, true)
                 : refusedBeforeTheLog(
                         ErrorCode.SESSION_EXPIRED,
-                        "there is no session " + session + ": it was closed, it ran out, or never was");
+                        "there is no session " + session + ": it was closed, has expired, or never existed");
     }
 
     /** Refuses a call because this node has not yet applied the entry that opened the session. */

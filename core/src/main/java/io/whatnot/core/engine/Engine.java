@@ -300,7 +300,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
             return Optional.of("it knows no leader: too few nodes can reach each other, or they are electing one");
         }
         return machine.state().isRecovering()
-                ? Optional.of("the cluster has lost its memory, and waits for its clients to say what they hold")
+                ? Optional.of("the cluster has lost its memory, and waits for clients to reclaim their leases")
                 : Optional.empty();
     }
 
@@ -382,12 +382,12 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         try {
             return EntryCodec.decode(entry);
         } catch (UnsupportedException e) {
-            throw new UnsupportedLevelException("entry " + index + " of the log is a newer version's: " + e.getMessage()
+            throw new UnsupportedLevelException("entry " + index + " is from a newer version: " + e.getMessage()
                     + "; the software of this node supports feature levels up to " + options.levelMax
                     + ": start the node with a newer version");
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             throw new IllegalStateException(
-                    "this node's software can't read entry " + index + " of the log, which the leader's could: "
+                    "this node's software can't read entry " + index + " of the log, although the leader accepted it: "
                             + e.getMessage()
                             + "; start this node with the version that the other nodes run",
                     e);

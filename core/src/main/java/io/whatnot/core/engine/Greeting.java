@@ -41,7 +41,7 @@ public final class Greeting {
             if (account == null || account.since() != peer.passwordSince()) {
                 return new StreamFailure(
                         StreamFailure.Kind.UNREACHABLE,
-                        "user " + peer.user() + " was removed or has another password now; log in again");
+                        "user " + peer.user() + " was removed or has a new password; log in again");
             }
         }
         return peer.untilNanos() == Peer.FOR_GOOD || clock.nanoTime() - peer.untilNanos() < 0

@@ -63,7 +63,7 @@ final class MixedVersionsClusterTest {
         cluster.awaitLeader();
         assertThat(raiseFails())
                 .hasMessageContaining(
-                        "the node at " + cluster.config(OLD).self().raft() + " does not say");
+                        "the node at " + cluster.config(OLD).self().raft() + " did not report");
 
         cluster.start(OLD);
         cluster.awaitLeader();

@@ -63,7 +63,7 @@ public final class Admission {
             left(session.id());
             sink.answer(Answer.tryLater(
                     "session " + session.id() + " has " + most
-                            + " requests under way, as many as the setting sessionInFlightMax allows",
+                            + " requests in flight, the most that the setting sessionInFlightMax allows",
                     IN_FLIGHT_AGAIN_MILLIS));
             return;
         }

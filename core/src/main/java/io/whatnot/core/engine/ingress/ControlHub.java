@@ -295,7 +295,7 @@ public final class ControlHub {
                     case KIND_NOT_SET -> {
                         counters.count(Counter.MALFORMED_CALLS);
                         sink.answer(Answer.refusedBeforeTheLog(
-                                ErrorCode.INVALID_ARGUMENT, "the call is of no kind that is known here"));
+                                ErrorCode.INVALID_ARGUMENT, "this node does not know the type of the call"));
                     }
                 }
             } catch (IllegalArgumentException broken) {
@@ -304,7 +304,7 @@ public final class ControlHub {
             } catch (InvalidProtocolBufferException garbage) {
                 counters.count(Counter.MALFORMED_CALLS);
                 sink.answer(Answer.refusedBeforeTheLog(
-                        ErrorCode.INVALID_ARGUMENT, "the request's bytes are not a message: " + garbage.getMessage()));
+                        ErrorCode.INVALID_ARGUMENT, "the request is not a valid message: " + garbage.getMessage()));
             }
         }
 
@@ -389,7 +389,7 @@ public final class ControlHub {
                 case CONSISTENCY_LINEARIZABLE -> reader.linearizable(query, peer.user(), sink);
                 case CONSISTENCY_SESSION -> {
                     if (read.getMinRevision() < 0) {
-                        throw new IllegalArgumentException("no revision is as large as min_revision "
+                        throw new IllegalArgumentException("min_revision is out of range: "
                                 + Long.toUnsignedString(read.getMinRevision()) + "; the largest is " + Long.MAX_VALUE);
                     }
                     reader.session(read.getMinRevision(), query, peer.user(), sink);

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * about sessions, and no second protocol is needed.
  */
 public final class LeaderLink {
-    private static final String NO_TIME = "the session is of an epoch that has not begun on this node yet";
+    private static final String NO_TIME = "this node has not reached the epoch of the session yet";
 
     /** The maximum number of requests in flight to the leader. The limit is doubled for priority requests. */
     static final int PENDING_MAX = 50_000;
@@ -117,7 +117,7 @@ public final class LeaderLink {
 
         void forward(long session, ByteString request, boolean isPriority, Answer.Sink sink) {
             if (pending.size() >= (isPriority ? 2 * PENDING_MAX : PENDING_MAX)) {
-                sink.answer(Answer.tryLater("this node has " + PENDING_MAX + " requests under way to the leader", 50));
+                sink.answer(Answer.tryLater("this node has " + PENDING_MAX + " requests in flight to the leader", 50));
                 return;
             }
             if (session != 0 && attached.add(session)) {
@@ -134,7 +134,7 @@ public final class LeaderLink {
             pending.put(id, new Pending(session, sink));
             send(V1.Call.newBuilder().setId(id).setRequest(request).setTrace(sink.trace()));
             if (ended) {
-                failAll("the way to the leader has broken");
+                failAll("the connection to the leader was lost");
             }
         }
 

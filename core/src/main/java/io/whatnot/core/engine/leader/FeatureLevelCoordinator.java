@@ -93,7 +93,7 @@ public final class FeatureLevelCoordinator {
             }
             for (ReplicatedLog.NodeLevel other : others) {
                 if (!other.isKnown()) {
-                    problems.add(other.node() + " does not say what it supports: " + other.problem());
+                    problems.add(other.node() + " did not report its feature level: " + other.problem());
                 } else if (other.levelMax() < level) {
                     problems.add(other.node() + " supports levels up to " + other.levelMax());
                 }
@@ -106,7 +106,7 @@ public final class FeatureLevelCoordinator {
                         "the cluster stays at feature level "
                                 + machine.state().level() + ", because not all nodes support level " + level + ": "
                                 + String.join("; ", problems)
-                                + ". Have all of them run a version that does, then raise the level again"));
+                                + ". Upgrade all nodes to a version that does, then raise the level again"));
             }
         });
     }

@@ -237,7 +237,7 @@ public final class Proposer {
                 // Increment first: a sink that throws must not prevent the remaining answers.
                 Answer.Sink next = sinks.get(answered++);
                 try {
-                    next.answer(Answer.unknown("this node does not know what became of the request; ask again"));
+                    next.answer(Answer.unknown("this node does not know the outcome of the request; try again"));
                 } catch (RuntimeException | AssertionError bug) {
                     LOG.error("a request can't be answered; its client has to ask again", bug);
                 }

@@ -166,9 +166,9 @@ public final class Reader {
             return new Answer(
                     new Result.Refused(
                             ErrorCode.VIEW_EXPIRED,
-                            "view " + list.view() + " of " + list.path() + " is no longer held: a listing has "
+                            "view " + list.view() + " of " + list.path() + " is no longer held: views expire after "
                                     + HeldStates.HELD_MILLIS / 1000 + " s, and only the latest " + HeldStates.HELD_MAX
-                                    + " of a node are held; start again"),
+                                    + " on a node are held; restart the listing"),
                     timeMillis,
                     false);
         }

@@ -213,7 +213,7 @@ public final class WatchHub {
                     dispatched = Math.max(dispatched, entry.revision());
                 } catch (RuntimeException | AssertionError | StackOverflowError bug) {
                     LOG.error(
-                            "revision {} could not be told to watches: all watches start again", entry.revision(), bug);
+                            "revision {} could not be sent to watches: all watches start again", entry.revision(), bug);
                     counters.count(Counter.OBSERVER_FAILURES);
                     startAgain(entry.revision());
                 }
@@ -359,7 +359,7 @@ public final class WatchHub {
         try {
             step.run();
         } catch (RuntimeException | AssertionError | StackOverflowError bug) {
-            LOG.error("{} watches can't go on, the first at {}", watches.size(), watches.get(0).path, bug);
+            LOG.error("{} watches failed, the first at path {}", watches.size(), watches.get(0).path, bug);
             counters.count(Counter.OBSERVER_FAILURES);
             watches.forEach(this::compact);
         }
@@ -553,7 +553,7 @@ public final class WatchHub {
                 if (framesWaiting.incrementAndGet() > FRAMES_WAITING_MAX) {
                     connection.cutOff(new StreamFailure(
                             StreamFailure.Kind.PROTOCOL,
-                            "more than " + FRAMES_WAITING_MAX + " frames are waiting to be dealt with"));
+                            "more than " + FRAMES_WAITING_MAX + " frames are waiting to be processed"));
                     return;
                 }
                 greeted = greeted || Greeting.accept(frame.hasHello(), frame.getHello(), clusterName, stream, counters);
@@ -683,7 +683,7 @@ public final class WatchHub {
                     watch,
                     new Refused(
                             ErrorCode.COMPACTED,
-                            "revision " + start.getAfter() + " is of another epoch than this node's "
+                            "revision " + start.getAfter() + " is not in the epoch of this node's revision "
                                     + state.revision(),
                             new Detail.Oldest(new Revision(histories.floor(watch.namespace)))));
             return;

@@ -152,7 +152,7 @@ final class FeatureLevelCoordinatorTest {
 
         assertThatThrownBy(() -> log.apply(EntryCodec.encode(1, List.of(ByteString.copyFrom(unknown)))))
                 .isInstanceOf(UnsupportedLevelException.class)
-                .hasMessageContaining("entry 1 of the log is a newer version's")
+                .hasMessageContaining("entry 1 is from a newer version")
                 .hasMessageContaining("start the node with a newer version");
         assertThat(node.state().entries()).isEqualTo(before);
     }
@@ -187,7 +187,7 @@ final class FeatureLevelCoordinatorTest {
                 .contains(
                         "the cluster stays at feature level 1",
                         "old supports levels up to 1",
-                        "silent does not say what it supports: it is not there",
+                        "silent did not report its feature level: it is not there",
                         "then raise the level again")
                 .doesNotContain("new supports");
         assertThat(log.all).as("what was appended").hasSize(appended);
