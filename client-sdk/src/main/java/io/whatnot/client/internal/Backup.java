@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Writes a cluster down, as {@link Restore} reads it: a header, a line for each thing, and their number at the end. */
+/** Writes a backup for {@link Restore}: a header, one line per item, and the line count at the end. */
 final class Backup {
-    /** Of the format. Versions that differ can't read each other's files. */
+    /** The format version. Different format versions can't read each other's files. */
     static final int VERSION = 1;
 
     private final NamespaceManager whatnot;
@@ -46,7 +46,7 @@ final class Backup {
         this.out = new Lines(out);
     }
 
-    /** Returns how much it wrote of each kind. */
+    /** Writes the backup and returns the number of items of each kind. */
     Map<String, Long> write() throws IOException, InterruptedException {
         write(BackupLine.of("backup", "whatnot").with("version", VERSION));
         for (Result.SettingView setting : whatnot.admin().settings()) {
@@ -81,7 +81,7 @@ final class Backup {
         for (Result.UserView user : whatnot.access().users()) {
             write(BackupLine.of("user", user.name()).with("hasPassword", user.hasPassword()));
             for (Role role : roles) {
-                // One without permissions allows nothing, and can't be made.
+                // A role without permissions allows nothing, and a restore can't create it.
                 if (user.roles().contains(role.name()) && !role.permissions().isEmpty()) {
                     write(BackupLine.of("grant", role.name()).with("user", user.name()));
                 }
@@ -89,7 +89,10 @@ final class Backup {
         }
     }
 
-    /** Pools and policies come first: they are refused to a user who may not read everything. An export would leave that out. */
+    /**
+     * Reads pools and policies first, because those reads fail if the user may not read everything. The export alone
+     * would silently skip unreadable elements.
+     */
     private void write(Namespace namespace) throws IOException, InterruptedException {
         for (Result.PoolView pool : namespace.pools()) {
             write(BackupLine.of("pool", pool.path()).with("size", pool.size()).with("prefix", pool.prefix()));

@@ -13,13 +13,13 @@ import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.exc.UnexpectedEndOfInputException;
 import tools.jackson.core.json.JsonFactory;
 
-/** A line of a backup: a JSON object of texts, whole numbers, and true or false. Its first property says what it describes. */
+/** A backup line: a JSON object of strings, integers and booleans. The first property gives the line's kind. */
 final class BackupLine {
     private static final JsonFactory JSON = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
-    /** What is counted of lines, by their kind. */
+    /** The name under which each kind of line is counted. */
     private static final Map<String, String> COUNTED = Map.of(
             "setting", "settings",
             "role", "permissions",
@@ -61,9 +61,9 @@ final class BackupLine {
     }
 
     /**
-     * The object in a line.
+     * Parses a line.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if the line is not such a JSON object
      */
     static BackupLine parse(String line) {
         BackupLine parsed = new BackupLine();
@@ -98,7 +98,7 @@ final class BackupLine {
         return parsed;
     }
 
-    /** Adds so many lines of a kind to what is told to users. */
+    /** Adds lines of one kind to the counts reported to the user. */
     static void count(String kind, long lines, Map<String, Long> counts) {
         String what = COUNTED.get(kind);
         if (what != null) {

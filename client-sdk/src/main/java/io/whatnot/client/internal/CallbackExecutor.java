@@ -12,16 +12,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Runs all code of users: callbacks of futures, and listeners. This code may block. One thread is enough while it does not, and
- * costs the fewest wake-ups. When tasks wait for 20 ms and the threads would need over 100 ms for them at their present pace, blocked
- * tasks occupy the threads, and more threads are started, up to a limit. At the limit tasks wait until a thread is free.
+ * Runs all user code: future callbacks and listeners. While that code does not block, one thread is enough and causes
+ * the fewest wake-ups. The threads count as blocked when a task has waited for 20 ms and draining the queue would take
+ * over 100 ms at the current rate. The executor then starts more threads, up to a limit. At the limit, tasks wait for a
+ * free thread.
  *
- * <p>Every task is accepted, whatever happens: when no thread can be started, the executor tries again until it succeeds.
+ * <p>The executor never rejects a task. If it can't start a thread, it retries until it succeeds.
  */
 final class CallbackExecutor implements Executor {
     /** How long a task may wait before more threads are started. */
     private static final long WAIT_MILLIS_MAX = 20;
-    /** Within how many times as long the threads must be able to finish the tasks that wait. */
+    /** The threads must be able to drain the queue within this many intervals of {@link #WAIT_MILLIS_MAX}. */
     private static final int INTERVALS_MAX = 5;
     /** How long a thread without work lives. */
     private static final long IDLE_MILLIS_MAX = 10_000;
@@ -38,7 +39,7 @@ final class CallbackExecutor implements Executor {
     /** Tasks that wait or run. */
     private final AtomicInteger unfinished = new AtomicInteger();
 
-    /** Tasks that have ended since the start, and until the last check. */
+    /** The total number of finished tasks. The next field is its value at the last check. */
     private final AtomicLong ended = new AtomicLong();
 
     private long endedAtCheck;
@@ -48,7 +49,7 @@ final class CallbackExecutor implements Executor {
     private volatile boolean closed;
     /** Whether the last thread could not be started. */
     private volatile boolean refused;
-    /** Whether the log says already that the limit is reached. */
+    /** Whether the warning about the thread limit has been logged. */
     private volatile boolean warned;
 
     /**
@@ -74,14 +75,14 @@ final class CallbackExecutor implements Executor {
         }
     }
 
-    /** Not every task that finds no idle thread needs a new one: most callbacks end at once. */
+    /** Starts extra threads only after a later check, because most callbacks return at once. */
     private void addThread() {
         if (threads.get() < threadsUsual && startThread()) {
             return;
         }
         if (!closed) {
             checkLater();
-        } else if (!startThread()) { // the timer has stopped, so nobody would try again
+        } else if (!startThread()) { // the timer has stopped, so there would be no retry
             threads.incrementAndGet();
             work();
         }
@@ -120,7 +121,7 @@ final class CallbackExecutor implements Executor {
             }
         } finally {
             threads.decrementAndGet();
-            if (!tasks.isEmpty()) { // one came while this thread ended
+            if (!tasks.isEmpty()) { // a task arrived while this thread was ending
                 addThread();
             }
         }
@@ -131,7 +132,7 @@ final class CallbackExecutor implements Executor {
             try {
                 return tasks.poll(closed ? 0 : IDLE_MILLIS_MAX, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
-                // Meant for a callback that has ended since: this thread goes on.
+                // The interrupt was meant for a callback that has already ended, so the thread continues.
                 log.debug("an interrupt arrived after its callback had ended", e);
             }
         }
@@ -140,7 +141,7 @@ final class CallbackExecutor implements Executor {
     private void run(Task task) {
         try {
             task.action.run();
-        } catch (Throwable e) { // whatever it is, the thread goes on
+        } catch (Throwable e) { // no failure may stop the thread
             log.error("a callback failed", e);
         }
         unfinished.decrementAndGet();

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Users and roles, by way of a client. */
+/** The client's implementation of user and role management. */
 final class ClientAccess implements Access {
     private final Requests requests;
 

@@ -24,9 +24,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Administration, by way of a client. */
+/** The client's implementation of cluster administration. */
 final class ClientAdmin implements Admin {
-    /** How often a large namespace is cleared whose clients go on using it meanwhile. */
+    /** The maximum number of attempts to clear a large namespace that clients are still using. */
     private static final int CLEARINGS_MAX = 20;
 
     private final NamespaceManager whatnot;
@@ -34,7 +34,7 @@ final class ClientAdmin implements Admin {
     private final Requests requests;
     private final MembersReader members;
 
-    /** Who knows the members. */
+    /** Reads the cluster's members. */
     interface MembersReader {
         List<Member> get() throws InterruptedException;
     }
@@ -75,13 +75,13 @@ final class ClientAdmin implements Admin {
         }
     }
 
-    /** Ends what is held, and deletes what then can be. */
+    /** Revokes the held leases, then deletes as many elements as possible. */
     private void clear(Namespace namespace) throws InterruptedException {
         for (Blocker held : namespace.locks("/", Scope.PREFIX).held()) {
             try {
                 revoke(held.id());
             } catch (WhatnotException e) {
-                if (e.code() != ErrorCode.LEASE_LOST) { // it has ended by itself meanwhile
+                if (e.code() != ErrorCode.LEASE_LOST) { // the lease has already ended
                     throw e;
                 }
             }
@@ -89,7 +89,7 @@ final class ClientAdmin implements Admin {
         try {
             namespace.deleteTree("/");
         } catch (WhatnotException e) {
-            if (e.code() != ErrorCode.LOCKED) { // by somebody new, or by one of more holders than a reading shows
+            if (e.code() != ErrorCode.LOCKED) { // by a new holder, or by a holder beyond the first page
                 throw e;
             }
         }

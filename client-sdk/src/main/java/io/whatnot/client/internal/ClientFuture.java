@@ -9,9 +9,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A future as users get it. The library completes it on a thread where users' code may run. Users may complete it first: by
- * {@code cancel}, {@code orTimeout}, {@code complete} or any other way. Then the library learns of it before any callback of
- * the users runs, so that it can withdraw the request even if such a callback blocks.
+ * A future that is returned to the user. The library completes it on a thread where user code may run. The user may
+ * complete it first, for example with {@code cancel}, {@code orTimeout} or {@code complete}. The library is then
+ * notified before any user callback runs, so it can withdraw the request even if a callback blocks.
  *
  * @param <T> the type of its value
  */
@@ -28,14 +28,14 @@ public final class ClientFuture<T extends @Nullable Object> extends CompletableF
         this.abandoned = abandoned;
     }
 
-    /** A future that follows another; completing it stops nothing. */
+    /** Returns a future that mirrors the source. Completing it does not affect the source. */
     public static <T extends @Nullable Object> CompletableFuture<T> of(
             CompletableFuture<T> source, Executor callbacks) {
         return of(source, callbacks, () -> {}, value -> {});
     }
 
     /**
-     * A future that follows another.
+     * Returns a future that mirrors the source.
      *
      * @param abandoned run once if a user completes the new future first
      * @param unused given the value of the source if a user completed the new future first
@@ -53,15 +53,17 @@ public final class ClientFuture<T extends @Nullable Object> extends CompletableF
         return future;
     }
 
-    /** Completes it with a value, or with a failure if there is one. Returns false if a user was first. */
+    /**
+     * Completes with the failure if there is one, else with the value. Returns false if the user completed it first.
+     */
     public boolean settle(T value, @Nullable Throwable failure) {
         if (failure != null) {
             return fail(failure);
         }
-        return settled.compareAndSet(false, true) && super.complete(value); // a user may have been faster even now
+        return settled.compareAndSet(false, true) && super.complete(value); // the user may still win the race
     }
 
-    /** Completes it with a failure. Returns false if a user was first. */
+    /** Completes with a failure. Returns false if the user completed this future first. */
     public boolean fail(Throwable failure) {
         return settled.compareAndSet(false, true)
                 && super.completeExceptionally(

@@ -34,12 +34,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** A client over some wire. */
+/** A client that reaches the nodes through a {@link Wire}. */
 public final class ClientManager implements NamespaceManager {
     private static final long CLOSE_MILLIS = 2_000;
-    /** How long nodes may take to say who the members are. */
+    /** How long to wait for the nodes to report the members. */
     private static final Duration MEMBERS_WAIT = Duration.ofSeconds(3);
-    /** Why requests fail that were made after the client was closed, or were waiting then. */
+    /** The error message for requests that are pending when the client closes, or are made afterwards. */
     public static final String CLOSED = "this client is closed";
 
     private final Logger log;
@@ -54,25 +54,25 @@ public final class ClientManager implements NamespaceManager {
     private final Supplier<NamespaceManager> ownNamespaces;
     private final Runnable release;
     private final AtomicBoolean released = new AtomicBoolean();
-    /** By whom commands of operators go; null: by this one. */
+    /** The client that sends admin commands; null if this client sends them itself. */
     private volatile @Nullable Supplier<NamespaceManager> operator;
 
     /**
-     * A client; {@link ManagerBuilder} makes the usual ones. Time, threads, transport and chance all come from outside:
-     * with a virtual clock, a wire of the caller's and executors that run their tasks at once it has no thread, and does
-     * the same again for the same seed. Then it is to be closed by {@link #closeAsync}, for {@link #close} waits.
+     * Creates a client; normally called by {@link ManagerBuilder}. Time, threads, transport and randomness are
+     * injected. With a virtual clock, a custom wire and direct executors, the client has no threads and is
+     * deterministic for a given seed. Close such a client with {@link #closeAsync}, because {@link #close} blocks.
      *
-     * @param wire its way to the nodes
+     * @param wire the transport to the nodes
      * @param scheduler its clock and timer
-     * @param wallClock what jumps when the machine was suspended; trusted in nothing else
-     * @param callbacks where futures are completed; takes every task, also once the client is closed
+     * @param wallClock used only to detect that the machine was suspended
+     * @param callbacks completes futures; must accept every task, even after the client is closed
      * @param listeners where listeners are called
-     * @param threads runs each task on a thread of its own: what may go on for as long as the client lives
-     * @param begin at which of the endpoints it begins
-     * @param random where secrets and the lengths of pauses come from
-     * @param onNamespace told each namespace that the application asks for, each time; must not block
-     * @param ownNamespaces makes what has the namespaces of {@link Accuracy#LOCAL}, or has made it
-     * @param release lets go of all that when the client is closed
+     * @param threads starts a thread per task, for tasks that may run as long as the client lives
+     * @param begin the index of the first endpoint to try
+     * @param random the source of secrets and retry delays
+     * @param onNamespace called each time the application asks for a namespace; must not block
+     * @param ownNamespaces supplies the manager of {@link Accuracy#LOCAL} namespaces, creating it on first use
+     * @param release frees these resources when the client is closed
      */
     ClientManager(
             ClientOptions options,
@@ -107,7 +107,7 @@ public final class ClientManager implements NamespaceManager {
     }
 
     private Namespace named(String name) {
-        new NamespaceCommand.Create(name); // whose rules about names are the cluster's
+        new NamespaceCommand.Create(name); // validates the name by the cluster's rules
         return new ClientNamespace(requests, watches, threads, name);
     }
 
@@ -184,22 +184,22 @@ public final class ClientManager implements NamespaceManager {
         }
     }
 
-    /** Has another client send what operators do: nodes take that only from those whom they trust. */
+    /** Sends admin commands through another client, because nodes accept them only from trusted clients. */
     void administerBy(Supplier<NamespaceManager> client) {
         operator = client;
     }
 
-    /** What carries its commands and reads. */
+    /** Returns the sender of this client's commands and reads. */
     Requests requests() {
         return requests;
     }
 
-    /** Ends the session and all watches, then lets go of everything; done when that is, a little later at most. */
+    /** Ends the session and all watches, then frees all resources. Waits only briefly for the cluster. */
     CompletableFuture<Void> closeAsync() {
         return end().thenRun(this::letGo);
     }
 
-    /** Ends the session and all watches; done when the cluster knows, a little later at most. */
+    /** Ends the session and all watches. Completes when the cluster confirms, or after a short timeout. */
     private CompletableFuture<Void> end() {
         CompletableFuture<Void> told = new CompletableFuture<>();
         long deadline = keeper.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_MILLIS);

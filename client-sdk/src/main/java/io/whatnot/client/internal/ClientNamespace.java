@@ -59,7 +59,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 
-/** A namespace, by way of a client. */
+/** The client's implementation of a namespace. */
 final class ClientNamespace implements Namespace {
     private final Requests requests;
     private final WatchStream watches;
@@ -302,7 +302,7 @@ final class ClientNamespace implements Namespace {
         List<ElementView> found = new ArrayList<>();
         AbsolutePath after = parent;
         if (!beginning.isEmpty()) {
-            after = parent.resolve(SubPath.of(beginning)); // a page leaves out where it begins
+            after = parent.resolve(SubPath.of(beginning)); // a page excludes its start path
             get(after.toString(), consistency).ifPresent(found::add);
         }
         Query query = new Query.List(name, parent, false, false, after, limit, 0);
@@ -318,7 +318,7 @@ final class ClientNamespace implements Namespace {
         return list(path, true);
     }
 
-    /** All pages of a listing; from the start again if their revision is no longer kept. */
+    /** Reads all pages of a listing. Starts again if the node no longer keeps the listing's revision. */
     private List<ElementView> list(String path, boolean recursive) throws InterruptedException {
         AbsolutePath from = AbsolutePath.parse(path);
         long giveUp = requests.keeper().requestDeadline();
@@ -340,7 +340,7 @@ final class ClientNamespace implements Namespace {
         long view = 0;
         while (true) {
             Query query = new Query.List(name, from, recursive, true, after, Query.PAGE_MAX, view);
-            // The later pages are of the view, whatever is newer by then.
+            // Later pages come from the first page's view, regardless of newer changes.
             Consistency consistency = view == 0 ? Consistency.LINEARIZABLE : Consistency.NODE;
             Result.Page page = Errors.await(requests.read(query, consistency, Result.Page.class));
             all.addAll(page.elements());
@@ -464,7 +464,7 @@ final class ClientNamespace implements Namespace {
         return requests.command(owner, command, Result.Done.class).thenApply(Result.Done::revision);
     }
 
-    // ---- as a whole
+    // ---- export, import and kept elements
 
     @Override
     public long exportTo(OutputStream out) throws IOException, InterruptedException {
@@ -512,7 +512,7 @@ final class ClientNamespace implements Namespace {
                 keeper.logger(WatchedCache.class), this, AbsolutePath.parse(path), parser, keeper.callbacks());
     }
 
-    /** What an interrupted thread waited for is not left behind. */
+    /** Waits for the future, and cancels it on an interrupt so that its result does not leak. */
     private static <T> T awaitOrCancel(CompletableFuture<T> future) throws InterruptedException {
         try {
             return Errors.await(future);
@@ -522,9 +522,9 @@ final class ClientNamespace implements Namespace {
         }
     }
 
-    // ---- whose, and under what
+    // ---- owners and leases
 
-    /** A blocking call is for its thread, unless it says otherwise. */
+    /** The default owner of a blocking call is the calling thread. */
     private static Put blocking(Put how) {
         return how.owner() == null ? how.owner(Owners.ofThread()) : how;
     }
@@ -534,7 +534,7 @@ final class ClientNamespace implements Namespace {
         return lease == null ? 0 : lease.sequence();
     }
 
-    /** A change that names a lease makes sense in the lease's session alone. */
+    /** Sends a change. A change that names a lease is valid only in that lease's session. */
     private <R extends Result> CompletableFuture<R> change(ElementCommand command, Put how, Class<R> type) {
         String owner = how.owner() == null ? Owners.FRESH : Owners.checked(how.owner());
         if (how.leaseId() == null) {

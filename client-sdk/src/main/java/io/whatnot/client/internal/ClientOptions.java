@@ -12,19 +12,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a client is to be.
+ * The configuration of a client.
  *
  * @param endpoints where to find nodes
- * @param name what it calls itself
+ * @param name the client's name
  * @param cluster the cluster it expects; empty for any
  * @param sessionTtlMillis the ttl of its sessions
  * @param requestMillis how long a request may go without an answer
- * @param drift by how much clock rates may differ, in parts of 1
- * @param followLeader whether it goes to the leader, or stays at its endpoints
- * @param onRecovered told when the cluster has lost its memory
- * @param onSessionLost told when the session has ended before the client was closed
+ * @param drift the maximum difference between clock rates, as a fraction
+ * @param followLeader whether to connect to the leader rather than only to the configured endpoints
+ * @param onRecovered called when the cluster has lost its state
+ * @param onSessionLost called when the session ends before the client is closed
  * @param loggers the logger of each of its classes
- * @param tracing follows its requests
+ * @param tracing traces its requests
  */
 public record ClientOptions(
         List<String> endpoints,
@@ -45,7 +45,7 @@ public record ClientOptions(
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException("there is no endpoint; set at least one");
         }
-        new SessionCommand.Open(new Secret(0, 0), sessionTtlMillis, name); // whose rules they have to meet
+        new SessionCommand.Open(new Secret(0, 0), sessionTtlMillis, name); // validates the ttl and the name
         if (requestMillis < 1 || requestMillis > REQUEST_MILLIS_MAX) {
             throw new IllegalArgumentException("request time-out in milliseconds is " + requestMillis
                     + ", but must be from 1 to " + REQUEST_MILLIS_MAX);
@@ -57,7 +57,7 @@ public record ClientOptions(
         return loggers.apply(of);
     }
 
-    /** A client that does not care whether its session is lost, logs by SLF4J and traces nothing. */
+    /** Creates options with SLF4J logging, no tracing and no listener for lost sessions. */
     public ClientOptions(
             List<String> endpoints,
             String name,
@@ -92,7 +92,7 @@ public record ClientOptions(
         this(endpoints, name, cluster, sessionTtlMillis, requestMillis, drift, true);
     }
 
-    /** A client that does not care whether the cluster loses its memory. */
+    /** Creates options without a listener for the cluster's loss of state. */
     public ClientOptions(
             List<String> endpoints,
             String name,

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A transaction that is being described, and sent when it is committed. */
+/** Builds a transaction and sends it on commit. */
 final class ClientTransactionRequest implements TransactionRequest {
     private final Requests requests;
     private final String namespace;
@@ -103,7 +103,7 @@ final class ClientTransactionRequest implements TransactionRequest {
         return requests.commandUnder(leases.get(0), label, transaction, Result.Transacted.class);
     }
 
-    /** The operation as the cluster is asked for it. */
+    /** Converts an operation to the form that is sent to the cluster. */
     static Operation operation(String namespace, Op op) {
         Value value = Objects.requireNonNullElse(op.value(), Value.NONE);
         Put how = op.how();

@@ -18,25 +18,26 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Brings the cluster to what the builder's options say of it: in the background, with a client of its own that is closed afterwards. What fails is tried again
- * until it is done, for the cluster may have no leader yet, or not know yet what its nodes support. All of it may be done twice.
+ * Applies the builder's options to the cluster in the background, using a temporary client. Failed steps are retried
+ * until they succeed, because the cluster may not have a leader yet, or may not yet know which features its nodes
+ * support. Every step is idempotent.
  */
 final class DeclaredState implements AutoCloseable {
-    /** Stands for the cluster itself among its namespaces. */
+    /** The name that represents the cluster itself in the sets of namespaces. */
     private static final String CLUSTER = "";
-    /** When the application uses more namespaces than that, some are brought to the declared state again. */
+    /** How many namespaces are remembered. Beyond this limit, the options are applied to some of them again. */
     private static final int NAMESPACES_MAX = 10_000;
 
     private static final long PAUSE_MILLIS_MIN = 500;
     private static final long PAUSE_MILLIS_MAX = 10_000;
-    /** So many failures in a row are usual while a cluster starts. */
+    /** This many consecutive failures are normal while a cluster starts. */
     private static final int FAILURES_USUAL = 3;
 
     /**
-     * What the options say.
+     * The state that the options declare.
      *
      * @param settings of the cluster, by name
-     * @param deadlockBreak whether deadlocks are cut in the namespaces that are used; null: as it is
+     * @param deadlockBreak whether to break deadlocks in the namespaces in use; null to leave it unchanged
      * @param pruning policies of these namespaces, by path
      */
     record Declared(Map<String, Long> settings, @Nullable Boolean deadlockBreak, Map<String, Prune> pruning) {}
@@ -48,15 +49,15 @@ final class DeclaredState implements AutoCloseable {
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
 
     private final ReentrantLock lock = new ReentrantLock();
-    // Guarded.
+    // Guarded by the lock.
     private final Set<String> used = new LinkedHashSet<>();
-    /** Those of them that are not as declared. */
+    /** The used namespaces to which the options must still be applied. */
     private final Set<String> waiting = new LinkedHashSet<>();
 
     private boolean working;
 
     /**
-     * Does nothing yet.
+     * Creates an instance without applying any option yet.
      *
      * @param administrator makes a client that may administer the cluster
      * @param threads runs each task on a thread of its own
@@ -68,14 +69,14 @@ final class DeclaredState implements AutoCloseable {
         this.threads = threads;
     }
 
-    /** The node runs. */
+    /** Applies the cluster settings. Called once the node is running. */
     void start() {
         if (!declared.settings.isEmpty()) {
             add(CLUSTER);
         }
     }
 
-    /** The application uses that namespace. */
+    /** Applies the options to a namespace that the application uses. */
     void use(String namespace) {
         if (declared.deadlockBreak != null || !declared.pruning.isEmpty()) {
             add(namespace);
@@ -97,7 +98,7 @@ final class DeclaredState implements AutoCloseable {
         }
     }
 
-    /** The cluster has lost its memory. */
+    /** Applies all options again after the cluster has lost its state. */
     void restore() {
         lock.lock();
         try {
@@ -138,7 +139,7 @@ final class DeclaredState implements AutoCloseable {
         }
     }
 
-    /** Null if everything is as declared; then the thread ends. */
+    /** Returns the next namespace to update, or null if the worker thread should end. */
     private @Nullable String next() {
         lock.lock();
         try {
@@ -167,7 +168,7 @@ final class DeclaredState implements AutoCloseable {
         try {
             closed.get(millis, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            // it is over
+            // the pause is over
         } catch (ExecutionException e) {
             throw new AssertionError(e);
         }

@@ -7,8 +7,8 @@ public final class Durations {
     private Durations() {}
 
     /**
-     * Rounded away from zero, so that what is short is not taken for none at all; what is too long for a long is the
-     * longest there is, which no rule allows. No rule allows a negative one either.
+     * Converts to milliseconds, rounding away from zero so that a short duration does not become 0. A duration that
+     * overflows a long becomes the largest value. Validation rejects that value later, as it does negative ones.
      */
     public static long millis(Duration duration) {
         if (duration.isNegative()) {

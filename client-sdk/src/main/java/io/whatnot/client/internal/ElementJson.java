@@ -17,12 +17,12 @@ import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * An element as a JSON object: {@code path}; {@code text}, or {@code base64} where the bytes are no text, or neither where
- * there is no value; {@code contentType}, {@code ttl} in milliseconds.
+ * An element as a JSON object. The properties are {@code path}, the value if there is one ({@code text}, or
+ * {@code base64} if it is not UTF-8), {@code contentType}, and {@code ttl} in milliseconds.
  *
- * @param path where
- * @param value what it holds
- * @param ttlMillis after so long without a put it is deleted; 0 for never
+ * @param path the element's path
+ * @param value the element's value
+ * @param ttlMillis how long after its last put the element is deleted; 0 for never
  */
 record ElementJson(AbsolutePath path, Value value, long ttlMillis) {
     private static final JsonFactory JSON = JsonFactory.builder()
@@ -65,9 +65,11 @@ record ElementJson(AbsolutePath path, Value value, long ttlMillis) {
         }
     }
 
-    /** The element in a line.
+    /**
+     * Parses a line.
      *
-     * @throws IllegalArgumentException if it is none */
+     * @throws IllegalArgumentException if the line is not a valid element
+     */
     static ElementJson parse(String line) {
         String path = null;
         byte[] bytes = null;

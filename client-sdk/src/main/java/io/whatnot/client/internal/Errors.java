@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** Refusals as exceptions. */
+/** Converts refusals to exceptions. */
 public final class Errors {
     private Errors() {}
 
@@ -25,7 +25,7 @@ public final class Errors {
         return of(refused, Outcome.NOT_APPLIED);
     }
 
-    /** The same for a client in that session: a lock of its own that keeps it from writing is explained. */
+    /** Converts a refusal, and adds a hint if a lock of the given session blocked the write. */
     public static WhatnotException of(Refused refused, long session) {
         boolean isOwn = refused.code() == ErrorCode.LOCKED
                 && refused.detail() instanceof Detail.Blocked blocked
@@ -40,7 +40,7 @@ public final class Errors {
                 : of(refused);
     }
 
-    /** Why no node will serve this client; null if another, or the same one later, may. */
+    /** Returns the error if no node will serve this client, or null if a retry on this or another node may succeed. */
     public static @Nullable WhatnotException ofEnd(String endpoint, StreamFailure why, Outcome outcome) {
         return switch (why.kind()) {
             case REFUSED ->
@@ -55,7 +55,7 @@ public final class Errors {
         };
     }
 
-    /** Who was in the way, as the end of a message; empty if that is not known. */
+    /** Describes the first blocker as a message suffix; empty if no blocker is known. */
     public static String inTheWay(Detail detail) {
         if (!(detail instanceof Detail.Blocked blocked) || blocked.blockers().isEmpty()) {
             return "";
@@ -93,7 +93,7 @@ public final class Errors {
         };
     }
 
-    /** Waits for a future of this library's, and throws what it failed with as it is. */
+    /** Waits for a future of this library, and throws its failure unwrapped. */
     public static <T> T await(CompletableFuture<T> future) throws InterruptedException {
         try {
             return future.get();
@@ -104,7 +104,7 @@ public final class Errors {
         }
     }
 
-    /** The same for a thread that goes on waiting when it is interrupted; it is interrupted again when this returns. */
+    /** Like {@link #await}, but keeps waiting after an interrupt and restores the interrupt flag on return. */
     public static <T> T awaitUninterruptibly(CompletableFuture<T> future) {
         boolean interrupted = false;
         try {
@@ -125,7 +125,7 @@ public final class Errors {
     private static RuntimeException unwrapped(ExecutionException e) {
         Throwable cause = e.getCause();
         if (cause instanceof WhatnotException failure) {
-            // Where it was waited for is of use to somebody; where the answer came in is not.
+            // The caller's stack trace is useful; that of the thread that received the answer is not.
             failure.setStackTrace(new Throwable().getStackTrace());
             return failure;
         }

@@ -13,7 +13,7 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Writes a namespace down, page by page, all from the revision of the first. */
+/** Exports a namespace page by page. All pages are read at the revision of the first page. */
 final class Export {
     private final Namespace namespace;
     private final Pages pages;
@@ -33,8 +33,7 @@ final class Export {
         Result.Page page;
         Optional<ElementView> root;
         do {
-            // A listing leaves out where it begins. The root read after it is the root of its revision unless it is
-            // newer.
+            // A listing excludes the root, so read it separately. Retry if the root changed after the page's revision.
             page = pages.read(AbsolutePath.ROOT, 0);
             root = namespace.get("/");
         } while (root.isPresent() && root.get().modRevision().compareTo(page.revision()) > 0);

@@ -13,7 +13,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 
-/** Puts what was written down, some at a time, and answers for every line. */
+/** Imports exported elements with several puts in flight, and checks the result of every line. */
 final class Import {
     private static final int IN_FLIGHT_MAX = 64;
 
@@ -64,7 +64,7 @@ final class Import {
         return namespace.putAsync(path, element.value(), how);
     }
 
-    /** Waits for the first of those under way; if it failed, for all others too: nothing goes on behind the caller's back. */
+    /** Waits for the oldest put. If it failed, waits for the others too, so that none is left running. */
     private void awaitFirst() throws InterruptedException {
         Sent first = inFlight.remove();
         try {

@@ -50,7 +50,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     private static final int RATE_MAX = 1_000_000;
 
     private static final int CLUSTER_NAME_MAX = 63;
-    /** Callbacks that do not block need no second thread: one wake-up serves all that have become due together. */
+    /** One thread is enough for callbacks that do not block: one wake-up runs all that are queued. */
     private static final int CALLBACK_THREADS_USUAL = 1;
     /** How many callbacks and listeners of one client may block before others wait for them. */
     private static final int CALLBACK_THREADS_MAX = 1_000;
@@ -221,7 +221,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
             throw new IllegalArgumentException(
                     "the policy for " + path + " names a lease, but the option has no lease; remove lease(...)");
         }
-        ClientNamespace.setting("any", path, policy); // whose rules are the cluster's
+        ClientNamespace.setting("any", path, policy); // validates the policy by the cluster's rules
         pruning.put(path, policy);
         return this;
     }
@@ -289,7 +289,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
             });
             if (administrators == null) {
                 manager.administerBy(
-                        operator); // other nodes, and this one by its address, would take it for a stranger
+                        operator); // nodes do not trust admin commands that this client sends over the network
             }
             declared.start();
             return manager;
@@ -299,7 +299,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
         }
     }
 
-    /** Makes clients that may administer. Without access control those are the ones in a node's process. */
+    /** Returns a factory of admin clients. Without access control, only clients in a node's process may administer. */
     private Supplier<NamespaceManager> administrator(OwnNode node) {
         ManagerBuilder client = new ManagerBuilder();
         client.name = name;
@@ -315,7 +315,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
         return () -> client.connect(String.join(",", node.endpoints()));
     }
 
-    /** The seeds too: if the node in this process can't go on, nobody else has told it of others yet. */
+    /** Includes the seeds, because the embedded node may fail before the client has learned of other nodes. */
     private List<String> endpoints(OwnNode node) {
         return Stream.concat(node.endpoints().stream(), seeds.stream())
                 .distinct()
@@ -363,7 +363,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     @Override
     public NamespaceManager local() {
         requireNoNode("local()");
-        ClientOptions options = options(InProcessWire.ENDPOINT); // which may refuse them, before anything runs
+        ClientOptions options = options(InProcessWire.ENDPOINT); // validates the options before anything starts
         SystemScheduler scheduler = new SystemScheduler("whatnot-local");
         Engine engine = new Engine(
                 new Engine.Options(cluster.isEmpty() ? "local" : cluster, InProcessWire.ENDPOINT, ELECTION_MILLIS),
@@ -380,7 +380,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     }
 
     /**
-     * Makes a client of a cluster in this process whose wire and time are the caller's, as tests want it.
+     * Creates a client of an in-process cluster with the given wire and clocks, for tests.
      *
      * @param release called when the client is closed
      */
@@ -456,7 +456,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
                 });
     }
 
-    /** Starts a thread for each task. Callbacks find the classes of the application that has made the client. */
+    /** Starts a thread per task, with the context class loader of the application that created the client. */
     private static Executor daemons(String prefix) {
         AtomicInteger count = new AtomicInteger();
         ClassLoader application = Thread.currentThread().getContextClassLoader();
@@ -468,7 +468,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
         };
     }
 
-    /** A manager that is made when it is first needed, and closed with the one that it is made for. */
+    /** A manager that is created on first use and closed together with its parent. */
     private static final class LazyManager implements Supplier<NamespaceManager> {
         private final Supplier<NamespaceManager> make;
         private @Nullable NamespaceManager manager;

@@ -16,19 +16,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The node that a manager has in its own process. If it can't go on, the manager does, with the other nodes. */
+/** The node embedded in a manager's process. If it fails, the manager continues with the other nodes. */
 final class OwnNode implements AutoCloseable {
     private final EmbeddedNode node;
     private final CompletableFuture<Void> closing = new CompletableFuture<>();
     private final CompletableFuture<Void> closed;
 
     /**
-     * Starts it.
+     * Starts the node.
      *
-     * @param audit told who does what; null for nobody
-     * @param background where it is closed if it can't go on, which takes a while
+     * @param audit receives audit records; may be null
+     * @param background closes the node after a failure, which takes some time
      * @throws IllegalArgumentException if a setting is wrong
-     * @throws IllegalStateException if there is nothing on the class path that starts nodes
+     * @throws IllegalStateException if the class path has no {@link NodeStarter}
      * @throws UncheckedIOException if its folder or its addresses can't be used
      */
     OwnNode(Logger log, Raft raft, @Nullable Consumer<AuditRecord> audit, Executor background) {
@@ -50,17 +50,17 @@ final class OwnNode implements AutoCloseable {
         failed.thenRunAsync(this::close, background);
     }
 
-    /** Where clients reach the nodes of its cluster, itself first. */
+    /** Returns the client endpoints of the cluster's nodes, starting with this node. */
     List<String> endpoints() {
         return node.endpoints();
     }
 
-    /** A way to it within this process. */
+    /** Returns an in-process wire to the node. */
     Wire wire() {
         return new InProcessWire(node.engine());
     }
 
-    /** Stops it, once; waits until it has stopped. */
+    /** Stops the node and waits until it has stopped. Idempotent. */
     @Override
     public void close() {
         closing.complete(null);

@@ -5,14 +5,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** The owners that calls are for when nobody says. */
+/** The default owners of calls that do not name an owner. */
 public final class Owners {
-    /** An owner of its own. */
+    /** Gives a request a new owner that no other request shares. */
     public static final String FRESH = "";
 
     private static final AtomicLong LAST_BODY = new AtomicLong();
 
-    /** The owner that the calling thread works for; none: for itself. */
+    /** The owner that the current thread acts for; null if the thread itself is the owner. */
     private static final ThreadLocal<@Nullable String> WORKS_FOR = new ThreadLocal<>();
 
     private Owners() {}
@@ -22,7 +22,7 @@ public final class Owners {
         return "body-" + LAST_BODY.incrementAndGet();
     }
 
-    /** Runs a task whose calls are for that owner, as if the thread that acquired the lease ran it. */
+    /** Runs a task on behalf of the owner, as if the thread that acquired the lease ran it. */
     public static <T extends @Nullable Object> T runAs(String owner, Callable<T> task) throws Exception {
         String before = WORKS_FOR.get();
         WORKS_FOR.set(owner);
@@ -37,7 +37,7 @@ public final class Owners {
         }
     }
 
-    /** The same, if it may be one. */
+    /** Validates an owner name and returns it. */
     public static String checked(String owner) {
         if (owner.length() > Request.OWNER_MAX) {
             throw new IllegalArgumentException(
@@ -49,7 +49,7 @@ public final class Owners {
         return owner;
     }
 
-    /** The calling thread, or the owner that it works for. A thread's id is not used again in the life of the process. */
+    /** Returns the owner that this thread acts for, by default the thread itself. A process never reuses thread ids. */
     @SuppressWarnings("deprecation")
     public // threadId() is not in Java 17
     static String ofThread() {

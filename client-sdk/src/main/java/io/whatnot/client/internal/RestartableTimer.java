@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A timer for one task, which can be started again and stopped. Whoever owns it stops it when nobody needs the task any
- * more: a timer that is left running keeps everything that its task refers to in memory. Guarded.
+ * A timer for one task that can be restarted and stopped. Stop it when the task is no longer needed, because a running
+ * timer keeps all objects that the task references in memory. Guarded by the client lock.
  */
 public final class RestartableTimer {
     private final Scheduler scheduler;
@@ -17,9 +17,9 @@ public final class RestartableTimer {
     private @Nullable Timer running;
 
     /**
-     * A timer that does not run yet.
+     * Creates a stopped timer.
      *
-     * @param task what it runs, with the guard held
+     * @param task runs with the client lock held
      */
     public RestartableTimer(Scheduler scheduler, ClientLock lock, Consumer<DeferredActions> task) {
         this.scheduler = scheduler;
@@ -27,14 +27,14 @@ public final class RestartableTimer {
         this.task = task;
     }
 
-    /** Runs the task once after that time, and not at the time that was set before. */
+    /** Schedules the task to run once after the delay, replacing any earlier schedule. */
     public void start(long delayMillis) {
         stop();
         Timer[] started = new Timer[1];
         started[0] = scheduler.schedule(
                 Math.max(1, delayMillis),
                 () -> lock.run(deferred -> {
-                    // The timer may have been stopped while its thread waited for the guard.
+                    // The timer may have been stopped while its thread waited for the lock.
                     if (running != null && running == started[0]) {
                         running = null;
                         task.accept(deferred);
@@ -43,7 +43,7 @@ public final class RestartableTimer {
         running = started[0];
     }
 
-    /** The task does not run any more. */
+    /** Cancels the scheduled run, if any. */
     public void stop() {
         if (running != null) {
             running.cancel();

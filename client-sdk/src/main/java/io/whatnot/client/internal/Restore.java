@@ -43,19 +43,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Puts back what {@link Backup} wrote. Each line is a command; all of them are read once before the first is sent. */
+/** Restores a {@link Backup}. Each line is a command. The whole file is validated before the first command is sent. */
 final class Restore {
     private static final int IN_FLIGHT_MAX = 64;
-    /** How many lines that can't be restored are named. */
+    /** The maximum number of skipped lines that the report lists individually. */
     private static final int NAMED_MAX = 20;
-    /** A new cluster gets to its level when all of its nodes are there. */
+    /** A new cluster reaches its feature level only when all its nodes are running. */
     private static final Duration LEVEL_WAIT = Duration.ofSeconds(30);
 
     private static final long LEVEL_PAUSE_MILLIS = 200;
 
-    /** What limits the data of a backup. */
+    /** The settings that limit how much data can be restored. */
     private static final Set<String> LIMITS = Set.of("namespacesMax", "elementsMax", "valueBytesMax", "stateBytesMax");
-    /** Why one thing can't be restored, while the others can. */
+    /** Errors that skip one line without stopping the restore. */
     private static final Set<ErrorCode> LEAVES_OUT_ONE =
             Set.of(ErrorCode.LOCKED, ErrorCode.POOL_EXISTS, ErrorCode.HAS_CHILDREN);
 
@@ -65,28 +65,28 @@ final class Restore {
     private final Map<String, Long> counts = new LinkedHashMap<>();
     private final List<String> notes = new ArrayList<>();
     private final Set<String> withPassword = new TreeSet<>();
-    /** Namespaces whose root has no value in the backup, which then has no line for it; with the line that names them. */
+    /** Namespaces whose root has no value, and so no line, in the backup. Maps to the namespace's line number. */
     private final Map<String, Long> emptyRoots = new LinkedHashMap<>();
-    /** By their lines. They come last: a cluster may have more than its limits allow, if they were lowered. */
+    /** Settings by line number. They are restored last, because the data may exceed limits that were lowered. */
     private final Map<Long, Command> settings = new LinkedHashMap<>();
-    /** What limits were before they were in the way. */
+    /** The original values of the limits that this restore has raised. */
     private final Map<String, Long> raised = new LinkedHashMap<>();
 
     private boolean accessControl;
     private boolean hasRoles;
     private long leftOut;
     private int levelNeeded;
-    /** Of the cluster. */
+    /** The cluster's feature level. */
     private int level;
 
     private record Sent(long line, String kind, Command command, CompletableFuture<Result> result) {}
 
-    /** Takes the lines between the first and the last. */
+    /** Receives each line between the header and the end line. */
     private interface Receiver {
         void take(long number, BackupLine line, @Nullable Command command) throws InterruptedException;
     }
 
-    /** @param requests of a client whom the nodes let administer them */
+    /** @param requests the requests of a client that may administer the cluster */
     Restore(NamespaceManager whatnot, Requests requests) {
         this.whatnot = whatnot;
         this.requests = requests;
@@ -129,7 +129,7 @@ final class Restore {
         return new Restored(counts, notes, leftOut == 0);
     }
 
-    /** Whether a command asks for what is so anyway in a cluster that is too old to have it changed. */
+    /** Whether the command only sets a default, which also applies in a cluster too old to support the command. */
     private static boolean isUsual(Command command) {
         return command instanceof AdminCommand.SwitchDeadlockBreak deadlocks && deadlocks.on();
     }
@@ -185,7 +185,7 @@ final class Restore {
         }
     }
 
-    /** What a line asks for; null if it only tells something. */
+    /** Returns the command for a line, or null if the line is only informational. */
     private static @Nullable Command command(BackupLine line, String text, String namespace) {
         return switch (line.kind()) {
             case "setting" ->
@@ -261,7 +261,7 @@ final class Restore {
 
     // ---- sending
 
-    /** Sends one kind of thing after the other, for what comes later may need what came before. */
+    /** Finishes one kind of line before sending the next kind, because later lines may depend on earlier ones. */
     private void send(long number, BackupLine line, @Nullable Command command) throws InterruptedException {
         if (command == null) {
             if (line.truth("hasPassword")) {
@@ -271,7 +271,7 @@ final class Restore {
         }
         if (line.kind().equals("setting")) {
             settings.put(number, command);
-            BackupLine.count("setting", 0, counts); // they are told first
+            BackupLine.count("setting", 0, counts); // settings come first in the report
             return;
         }
         Sent last = inFlight.peekLast();
@@ -297,7 +297,7 @@ final class Restore {
         inFlight.add(new Sent(number, kind, command, requests.command("", command, Result.class)));
     }
 
-    /** Takes away the values that roots have got since the backup. */
+    /** Clears root values that were set after the backup. */
     private void emptyRoots() throws InterruptedException {
         for (Map.Entry<String, Long> namespace : emptyRoots.entrySet()) {
             String name = namespace.getKey();
@@ -315,7 +315,7 @@ final class Restore {
         }
     }
 
-    /** Waits for the first of those under way; if it failed, for all others too: nothing goes on behind the caller's back. */
+    /** Waits for the oldest command. If it failed, waits for the others too, so that none is left running. */
     private void awaitFirst() throws InterruptedException {
         Sent first = inFlight.remove();
         try {
@@ -344,7 +344,7 @@ final class Restore {
         }
     }
 
-    /** As far as they can be, until all is restored. */
+    /** Raises the limits to their maximum for the duration of the restore. */
     private void raiseLimits() throws InterruptedException {
         if (!raised.isEmpty()) {
             return;
@@ -365,12 +365,12 @@ final class Restore {
         }
     }
 
-    /** Permissions differ from path to path. */
+    /** Permissions differ by path, so other elements may still be restored after such a denial. */
     private static boolean isDeniedAtPath(Sent sent, Refused refused) {
         return sent.command instanceof ElementCommand && refused.code() == ErrorCode.PERMISSION_DENIED;
     }
 
-    /** A pool that is there keeps its claims. Whom it serves can't be changed without ending them. */
+    /** Resizes an existing pool, keeping its claims. Its prefix option can't be changed without ending them. */
     private Result resize(PoolCommand.Create create) throws InterruptedException {
         Query query = new Query.Pool(create.namespace(), create.path(), 1);
         boolean prefix = Errors.await(requests.read(query, Consistency.LINEARIZABLE, Result.Pool.class))
@@ -390,7 +390,7 @@ final class Restore {
                 "", new PoolCommand.Resize(create.namespace(), create.path(), create.size(), 0), Result.class));
     }
 
-    /** What the cluster has no place for, and what the backup lacks. */
+    /** Reports roles skipped because the cluster has no access control, and users who need a new password. */
     private void noteAccess() throws InterruptedException {
         if (!accessControl) {
             if (hasRoles) {

@@ -8,7 +8,10 @@ import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.helpers.MessageFormatter;
 
-/** Passes what one class of a client logs to a logger of the JDK, with the name of the class in front. If that logger fails, the client goes on. */
+/**
+ * Forwards one class's log messages to a JDK logger, prefixed with the class name. A failure of that logger does not
+ * stop the client.
+ */
 final class SystemLogger extends LegacyAbstractLogger {
     private static final Logger LOG = LoggerFactory.getLogger(SystemLogger.class);
     private static final long serialVersionUID = 1;

@@ -17,21 +17,22 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes a subtree in as many steps as it takes. What is too large for one step is deleted by its children: many of them in a
- * transaction, and several transactions at a time. If a transaction is refused, each of its children is deleted by itself.
+ * Deletes a subtree in as many steps as needed. If the subtree is too large for one step, its children are deleted
+ * first, many per transaction and with several transactions in flight. If a transaction is refused, its children are
+ * deleted one by one.
  */
 final class TreeDeletion {
     /** How many transactions are sent before the first of them is answered. */
     private static final int UNDER_WAY_MAX = 8;
 
-    /** Refusals of a transaction that say nothing about most of its children. */
+    /** Errors that refuse a whole transaction although most of its children may be deletable. */
     private static final Set<ErrorCode> ONE_BY_ONE =
             Set.of(ErrorCode.RESOURCE_EXHAUSTED, ErrorCode.LOCKED, ErrorCode.NO_SUCH_ELEMENT, ErrorCode.UNSUPPORTED);
 
     private final Namespace namespace;
     private final Function<List<AbsolutePath>, CompletableFuture<Result.Transacted>> together;
 
-    /** Children that were asked to be deleted, and the answer to come. */
+    /** The children that one transaction deletes, and its pending result. */
     private record Batch(List<AbsolutePath> children, CompletableFuture<Result.Transacted> answer) {}
 
     /** @param together deletes some subtrees in one transaction */
@@ -40,7 +41,7 @@ final class TreeDeletion {
         this.together = together;
     }
 
-    /** Tells how many elements it has deleted. */
+    /** Returns the number of deleted elements. */
     long delete(AbsolutePath path) throws InterruptedException {
         try {
             return namespace.deleteRecursive(path.toString(), Put.with()).count();

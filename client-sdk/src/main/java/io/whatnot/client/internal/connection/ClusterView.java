@@ -9,19 +9,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the client knows of where nodes are, which of them leads, which did not answer lately, and which are behind the
- * leader by more than a second.
+ * The client's view of the cluster: the endpoints, the leader, the nodes that recently failed to answer, and the nodes
+ * that lag the leader by more than a second.
  */
 public final class ClusterView {
-    /** For so long a node that failed is tried only when no other is left. */
+    /** For this long after a failure, a node is used only if no other is available. */
     private static final long AVOIDED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** For how long a node that lags is left to those who have no other; twice as long each time it is found to again. */
+    /** For this long, a lagging node is used only if no other is available. Doubles each time the node lags again. */
     private static final long LAGGING_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
 
     private static final long LAGGING_NANOS_MAX = TimeUnit.SECONDS.toNanos(80);
 
-    /** Nodes may tell of so many, those that the client was made with counted. */
+    /** The limit for adding endpoints that nodes report. The configured endpoints count towards it. */
     private static final int ENDPOINTS_MAX = 256;
 
     private record Lag(long pauseNanos, long untilNanos) {}
@@ -33,13 +33,13 @@ public final class ClusterView {
     private @Nullable String leader;
     private int turn;
 
-    /** A view of these endpoints; clients that begin at different ones spread over the nodes. */
+    /** Creates a view of the endpoints. Different values of {@code begin} spread clients over the nodes. */
     public ClusterView(List<String> endpoints, int begin) {
         this.endpoints.addAll(endpoints);
         this.turn = begin;
     }
 
-    /** A node said who leads; null if nobody does as far as it knows. */
+    /** Records the leader that a node reported; null if that node knows no leader. */
     void leaderIs(@Nullable String endpoint) {
         leader = endpoint;
         if (endpoint != null && !endpoints.contains(endpoint)) {
@@ -47,7 +47,7 @@ public final class ClusterView {
         }
     }
 
-    /** A node said who the members are; those that nobody named before are where to go as well. */
+    /** Adds the members that a node reported to the known endpoints. */
     public void membersAre(List<String> members) {
         for (String member : members) {
             if (!endpoints.contains(member) && Endpoints.isOne(member) && endpoints.size() < ENDPOINTS_MAX) {
@@ -79,19 +79,19 @@ public final class ClusterView {
         return until == null ? 0 : Math.max(0, until - nowNanos);
     }
 
-    // ---- who lags
+    // ---- lagging nodes
 
-    /** The leader has got to that revision. */
+    /** Records that the leader has reached the revision. */
     void leaderIsAt(long revision, long nowNanos) {
         known.note(revision, nowNanos);
     }
 
-    /** Whether a node at that revision is where the leader was when last heard of. */
+    /** Whether the revision is at least the leader's last known revision. */
     boolean isCurrent(long revision) {
         return known.isCurrent(revision);
     }
 
-    /** A node says that it is at that revision; tells whether it should be further. */
+    /** Returns whether a node that reports this revision lags, and if so marks it as lagging. */
     public boolean lagsAt(String endpoint, long revision, long nowNanos) {
         if (!known.isLate(revision, nowNanos)) {
             return false;
@@ -119,9 +119,9 @@ public final class ClusterView {
                 .toList();
     }
 
-    // ---- where to go
+    // ---- choosing a node
 
-    /** Where to send commands: to the leader if it is known, else to the nodes in turn. */
+    /** Returns the endpoint for commands: the leader if it is known, otherwise the next node in rotation. */
     String forCommands(long nowNanos) {
         if (leader != null && !isAvoided(leader, nowNanos)) {
             return leader;
@@ -129,7 +129,7 @@ public final class ClusterView {
         return inTurn(nowNanos);
     }
 
-    /** Where to watch: at the nodes in turn. */
+    /** Returns the endpoint for watches: the next node in rotation. */
     public String forWatches(long nowNanos) {
         return inTurn(nowNanos);
     }
@@ -148,7 +148,7 @@ public final class ClusterView {
         if (behind != null) {
             return behind;
         }
-        // All of them failed lately: the one that did so longest ago.
+        // All nodes failed recently: choose the node with the oldest failure.
         return endpoints.stream()
                 .min((a, b) -> Long.compare(avoidedUntil.getOrDefault(a, 0L), avoidedUntil.getOrDefault(b, 0L)))
                 .orElseThrow();

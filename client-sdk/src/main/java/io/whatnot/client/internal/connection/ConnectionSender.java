@@ -33,11 +33,11 @@ public final class ConnectionSender<I, F> {
         this.size = size;
     }
 
-    /** The stream is open, and {@code greeting} the first frame. */
+    /** Starts using the opened stream, and sends {@code greeting} as the first frame. */
     public void open(FrameStream<F> opened, F greeting) {
         stream = opened;
         String why = failed;
-        if (why != null) { // given up by another thread before it was open
+        if (why != null) { // another thread failed the connection before it opened
             fail(why);
             return;
         }

@@ -27,13 +27,13 @@ import org.slf4j.Logger;
  * process being slow, and sending every call again would make it slower.
  */
 final class Connections {
-    /** How long a node may take to answer at all. */
+    /** How long a node may take to send its first answer. */
     private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** How long a connection may be silent while a call is under way. */
     private static final long SILENT_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
-    /** How long a node may go on saying that it can't reach the leader before another is tried. */
+    /** How long a node may keep reporting that it can't reach the leader before the client tries another node. */
     private static final long LEADERLESS_NANOS = TimeUnit.SECONDS.toNanos(2);
-    /** After so long without any node the log says so: callers learn of it only when their time is up. */
+    /** Log a warning after no node was reachable for this long, because callers notice only when they time out. */
     private static final long UNREACHED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Logger log;
@@ -48,13 +48,13 @@ final class Connections {
     /** Replacement connection being opened, because it leads to the leader or because the current one is silent. */
     private @Nullable ControlConnection candidate;
 
-    /** Runs when the leader, which could not be reached, is to be tried again. */
+    /** Schedules the next attempt to connect to an unreachable leader. */
     private final RestartableTimer nextTryOfLeader;
 
     private int failures;
-    /** When the first of these failures was. */
+    /** The time of the first of the consecutive failures. */
     private long failingSinceNanos;
-    /** Whether the log says already that no node can be reached. */
+    /** Whether the warning that no node is reachable has been logged. */
     private boolean warned;
     /** Failed attempts to reach the leader since the last connection to it was open. */
     private int leaderFailures;
@@ -62,7 +62,7 @@ final class Connections {
     private long leaderlessSinceNanos;
     /** The last failure since a node answered; empty if there was none. */
     private String lastFailure = "";
-    /** Where the client was last, and why it goes elsewhere: for the log. */
+    /** The previous endpoint. Used only for logging, like the reason below. */
     private @Nullable String lastEndpoint;
 
     private String reasonToMove = "";
@@ -135,7 +135,7 @@ final class Connections {
         }
         long avoidedNanos = view.avoidedForNanos(connection.leader, scheduler.nanoTime());
         if (avoidedNanos > 0) {
-            // Twice as long each time: others may reach a leader that this client never will.
+            // Back off exponentially: the leader may be reachable for other nodes but never for this client.
             nextTryOfLeader.start((TimeUnit.NANOSECONDS.toMillis(avoidedNanos) + 1) << Math.min(leaderFailures, 5));
         } else {
             reasonToMove = "it is the leader";
@@ -172,7 +172,7 @@ final class Connections {
             reasonToMove = lastFailure;
             log.debug("{}; trying another", lastFailure);
             candidate = connect(view.forCommands(now), deferred);
-            // At one and the same node what is pushed goes to the stream that attached last.
+            // A node pushes to the stream that attached last, so a second connection to it can't be a standby.
             candidate.spare = !candidate.endpoint.equals(connection.endpoint);
         }
     }
@@ -210,7 +210,7 @@ final class Connections {
         candidate = null;
         if (now.spare && !isSilent(old, scheduler.nanoTime())) {
             view.answered(old.endpoint);
-            dismiss(now, deferred); // it was slow, or we were
+            dismiss(now, deferred); // the old node or this process was only slow
             goToLeader(deferred);
             return;
         }
@@ -232,7 +232,7 @@ final class Connections {
 
     // ---- nodes that lag
 
-    /** The leader has got to that revision; is the node at the other end there in a second, too? */
+    /** Records the leader's revision, and checks a second later whether the connected node has caught up. */
     void leaderIsAt(Revision revision, DeferredActions deferred) {
         view.leaderIsAt(revision.value(), scheduler.nanoTime());
         if (connection != null && !view.isCurrent(connection.revision) && !askingHowFar) {
@@ -242,7 +242,7 @@ final class Connections {
         }
     }
 
-    /** Any answer tells how far the node is; unless one has come meanwhile, a read that costs little is asked for one. */
+    /** Sends a cheap read to learn the node's revision, unless another answer has shown that the node caught up. */
     private void askHowFar(DeferredActions deferred) {
         askingHowFar = false;
         if (closed || connection == null || view.isCurrent(connection.revision)) {
@@ -254,7 +254,7 @@ final class Connections {
         owner.submit(new PendingCall(read.build(), deadline, HOW_FAR), deferred);
     }
 
-    /** What is wanted is in the frame, not in the answer; and a node that gives none is left for being silent. */
+    /** Ignores the result: the frame carries the revision, and a silent node is replaced anyway. */
     private static final Handler HOW_FAR = new Handler() {
         @Override
         public void answered(Answered answer, DeferredActions deferred) {}
@@ -263,7 +263,7 @@ final class Connections {
         public void failed(WhatnotException why, DeferredActions deferred) {}
     };
 
-    /** Goes to another node, if there is one, once that is open. */
+    /** If the node lags and another is available, connects to the other node and switches once it answers. */
     void leaveIfItLags(ControlConnection from, DeferredActions deferred) {
         long now = scheduler.nanoTime();
         if (from != connection || candidate != null || !view.lagsAt(from.endpoint, from.revision, now)) {
@@ -285,7 +285,7 @@ final class Connections {
         owner.takeBack(old, deferred);
     }
 
-    /** A connection has ended, or is given up. */
+    /** Handles a connection that has ended or that the client abandons. */
     void lose(ControlConnection gone, String why, DeferredActions deferred) {
         log.debug("lost {}: {}", gone.endpoint, why);
         lastFailure = gone.endpoint + ": " + why;
@@ -326,7 +326,7 @@ final class Connections {
         lastFailure = "";
     }
 
-    /** A node can't do what it was asked for now. One that goes on saying that it can't reach a leader is left for another. */
+    /** Handles a retryable refusal. Switches nodes if this node keeps reporting that it can't reach a leader. */
     void refused(ControlConnection from, Refused refused, DeferredActions deferred) {
         lastFailure = refused.message();
         if (refused.code() != ErrorCode.UNAVAILABLE) {
@@ -341,7 +341,7 @@ final class Connections {
         }
     }
 
-    // ---- the clock
+    // ---- timeouts
 
     /** Replaces silent connections. Must be called regularly while {@link #isUnderWay}, or while any call is under way. */
     void look(DeferredActions deferred) {
@@ -367,12 +367,12 @@ final class Connections {
         return connection != null && connection.open && !isSilent(connection, scheduler.nanoTime());
     }
 
-    /** Whether a node answers that does not say that it can't reach a leader. */
+    /** Whether the connected node answers and does not report an unreachable leader. */
     boolean isServed() {
         return isReached() && leaderlessSinceNanos == 0;
     }
 
-    /** What to tell a caller whose call had no answer. */
+    /** Describes the last failure, for the error message of an unanswered call. */
     String lastHeard() {
         String failure = lastFailure.isEmpty() ? "no answer" : lastFailure;
         return connection == null || (connection.open && !lastFailure.isEmpty())
@@ -387,7 +387,7 @@ final class Connections {
         if (!connection.open) {
             return now - connection.openedNanos > CONNECT_NANOS;
         }
-        // Without an answer to that nothing of the session's would ever be sent.
+        // Until the node answers the attach call, none of the session's commands can be sent.
         if (connection.attaching.values().stream().anyMatch(each -> now - each.sentNanos() > CONNECT_NANOS)) {
             return true;
         }
@@ -395,7 +395,7 @@ final class Connections {
                 && connection.calls.values().stream().anyMatch(call -> now - call.sentNanos > SILENT_NANOS);
     }
 
-    /** Closes all connections for good. */
+    /** Closes all connections permanently. */
     void close(DeferredActions deferred) {
         closed = true;
         nextTryOfLeader.stop();

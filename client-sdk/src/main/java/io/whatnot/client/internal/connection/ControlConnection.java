@@ -18,27 +18,27 @@ public final class ControlConnection implements FrameListener<V1.ControlReply> {
             calls -> V1.ControlFrame.newBuilder().addAllCalls(calls).build(), V1.Call::getSerializedSize);
 
     public final String endpoint;
-    /** Calls under way, by their number. */
+    /** Calls in flight, by call id. */
     final Map<Long, PendingCall> calls = new HashMap<>();
-    /** Sessions that are being attached to, by the number of the call. */
+    /** Pending attach calls, by call id. */
     final Map<Long, Attaching> attaching = new HashMap<>();
     /** Sessions whose commands may be sent here. */
     public final Set<ClientSession> attached = new HashSet<>();
 
     /**
-     * A session that is being attached to.
+     * A pending attach call.
      *
-     * @param session which
-     * @param sentNanos since when
+     * @param session the session to attach
+     * @param sentNanos when the call was sent
      */
     record Attaching(ClientSession session, long sentNanos) {}
 
     final long openedNanos;
     long heardNanos;
-    /** How far the node was when it was last heard. */
+    /** The latest revision that the node reported. */
     long revision;
 
-    /** Where the leader is, as the node says; empty if it knows none, or has not said. */
+    /** The leader's endpoint as reported by the node; empty if the node has reported no leader. */
     String leader = "";
 
     boolean open;
@@ -62,7 +62,7 @@ public final class ControlConnection implements FrameListener<V1.ControlReply> {
                             .setHello(hello)
                             .addAllCalls(calls)
                             .build());
-        } catch (RuntimeException | Error e) { // no endpoint at all to the wire, or no thread or file to be had for it
+        } catch (RuntimeException | Error e) { // invalid endpoint, or out of threads or file descriptors
             closed(new StreamFailure(StreamFailure.Kind.UNREACHABLE, "it can't be reached: " + e.getMessage()));
             sender.fail("it could not be opened");
         }

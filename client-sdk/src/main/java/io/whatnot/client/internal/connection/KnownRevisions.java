@@ -4,20 +4,20 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 
-/** The revisions that the leader is known to have got to, and since when: a node that is not there in time lags. */
+/** Tracks the leader's revisions and when the client learned of them. A node that does not reach them in time lags. */
 final class KnownRevisions {
-    /** How long a node may take to get where the leader was. */
+    /** How long a node may take to reach a revision of the leader. */
     static final long LAG_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-    /** What is heard sooner after something else is left out, so that there are never many. */
+    /** The minimum interval between samples, which keeps their number small. */
     private static final long APART_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private record Known(long revision, long sinceNanos) {}
 
-    /** The newest that has been known for long enough, and all after it; each is greater and younger than the one before. */
+    /** The newest sample older than the allowed lag, and all later samples, in ascending order of revision and time. */
     private final Deque<Known> known = new ArrayDeque<>();
 
-    /** The leader is there at least. */
+    /** Records that the leader has reached at least this revision. */
     void note(long revision, long nowNanos) {
         Known last = known.peekLast();
         if (last == null || (revision > last.revision && nowNanos - last.sinceNanos >= APART_NANOS)) {
@@ -40,14 +40,14 @@ final class KnownRevisions {
         return nowNanos - each.sinceNanos > LAG_NANOS_MAX;
     }
 
-    /** Whether a node that is now at that revision should have got further. */
+    /** Whether a node that is now at this revision lags. */
     boolean isLate(long revision, long nowNanos) {
         forget(nowNanos);
         Known oldest = known.peekFirst();
         return oldest != null && isDue(oldest, nowNanos) && revision < oldest.revision;
     }
 
-    /** Whether a node at that revision is where the leader was when last heard of. */
+    /** Whether the revision is at least the leader's last known revision. */
     boolean isCurrent(long revision) {
         Known newest = known.peekLast();
         return newest == null || revision >= newest.revision;

@@ -17,22 +17,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call until it is answered for good: what it is, whom it is for, and what has been tried so far. Calls compare by the order in
- * which they were made.
+ * A call that has no final answer yet: its request, its handler and its retry state. Calls are ordered by submission.
  */
 public final class PendingCall implements Comparable<PendingCall> {
-    /** Never given up. */
+    /** The deadline of a call that never times out. */
     public static final long NO_DEADLINE = Long.MAX_VALUE;
 
-    /** Who waits for the answer; told while the guard is held. */
+    /** Receives the outcome of a call. Invoked with the client lock held. */
     public interface Handler {
-        /** The answer, for good: nothing that a retry could change. */
+        /** Receives the final answer, which a retry could not change. */
         void answered(Answered answer, DeferredActions deferred);
 
-        /** The session it was for had ended before it was carried out, so it is asked again, in the next one. */
+        /** Called when the session ended before the call was applied, and the call is resent in the next session. */
         default void moved(PendingCall now) {}
 
-        /** No answer came in time, or none can come any more. If it is unknown what became of it, an answer may yet. */
+        /**
+         * Called on a timeout, or when no answer is possible. If the outcome is unknown, an answer may still follow.
+         */
         void failed(WhatnotException why, DeferredActions deferred);
     }
 
@@ -40,11 +41,11 @@ public final class PendingCall implements Comparable<PendingCall> {
      * An answer.
      *
      * @param result the result
-     * @param epoch the epoch in which it was given: what deadlines in it are to be compared with
+     * @param epoch the epoch of the answer, to which the deadlines in the result belong
      */
     public record Answered(Result result, long epoch) {}
 
-    // Of a command: itself, its session and its number there, and its owner. Of a read: itself.
+    // A command sets command, session, sequence and owner. A read sets only read.
     public final @Nullable Command command;
     public final @Nullable ClientSession session;
     public final long sequence;
@@ -53,11 +54,11 @@ public final class PendingCall implements Comparable<PendingCall> {
 
     public final Handler handler;
     public final long deadlineNanos;
-    /** From then on it is given up when no node can be reached that knows a leader. */
+    /** After this time, the call fails if no reachable node knows a leader. */
     public long unreachedDeadlineNanos = NO_DEADLINE;
-    /** From then on it is given up when it is refused because there are too many requests. */
+    /** After this time, the call fails if it is rate limited. */
     public long limitedDeadlineNanos = NO_DEADLINE;
-    /** Whether it makes no sense in another session, or nobody wants it there. */
+    /** Whether the call is bound to its session, and must not be resent in another. */
     public boolean bound;
 
     /** How many calls of this client were made before it; set when it is submitted. */
@@ -65,30 +66,30 @@ public final class PendingCall implements Comparable<PendingCall> {
 
     Tracing.Span span = Tracing.Span.NONE;
 
-    /** Its number on its connection; 0 while it is not under way. */
+    /** The call's id on its connection; 0 until it is sent. */
     long callId;
 
     @Nullable
     ControlConnection connection;
 
     long sentNanos;
-    /** The same by the clock that leases are believed in by. */
+    /** The send time by the lease clock. */
     long sentLeaseNanos;
 
     int attempts;
-    /** What sends it again after a while; null if nothing does. */
+    /** The timer of the scheduled retry; null if there is none. */
     @Nullable
     Timer retry;
-    /** Whether some attempt may have reached the log without our being told what became of it. */
+    /** Whether an attempt with an unknown outcome may have reached the log. */
     boolean maybeProposed;
-    /** Whether its handler was told that it failed. */
+    /** Whether the handler has been notified of a failure. */
     public boolean givenUp;
-    /** Whether the last that was heard of it is that the cluster recovers. */
+    /** Whether the last refusal said that the cluster is recovering. */
     boolean recovering;
-    /** The refusal, if the last that was heard of it is that there are too many requests for now. */
+    /** The last refusal if it was caused by a rate limit; otherwise null. */
     @Nullable
     Refused limited;
-    /** The ends it has told the cluster that this client knows of. */
+    /** The endings of waits and leases that this call acknowledges. */
     public List<Long> endsTold = List.of();
 
     public PendingCall(
@@ -120,7 +121,7 @@ public final class PendingCall implements Comparable<PendingCall> {
         this.handler = handler;
     }
 
-    /** Whether it goes before others, however many those are: the session hangs on it. */
+    /** Whether this is a priority request, which bypasses the queue because the session depends on it. */
     boolean isUrgent() {
         return command instanceof SessionCommand;
     }
@@ -130,14 +131,14 @@ public final class PendingCall implements Comparable<PendingCall> {
         return Long.compare(order, other.order);
     }
 
-    /** Its kind, for traces: that of the command, or of the read. */
+    /** Returns the name of the command or query type, for traces. */
     String kind() {
         return command != null
                 ? Command.nameOf(command.getClass())
                 : Objects.requireNonNull(read).getQueryCase().name().toLowerCase(Locale.ROOT);
     }
 
-    /** What it asks for, as in "could not put /a in shop". */
+    /** Describes the request, as in "could not put /a in shop". */
     @Override
     public String toString() {
         return command != null

@@ -38,24 +38,26 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 
 /**
- * Gets calls to some node and their answers back, until each has one or its time is up.
+ * Sends calls to a node, and retries each until it is answered or times out.
  *
- * <p>There is one connection at a time ({@link Connections}). When there is another, every call without an answer is sent there again,
- * with the same sequence: the session makes sure that it takes effect once. A refusal that says to try later is tried
- * again later. When a call's time is up its handler is told what is known: that nothing was done, or that it is unknown;
- * in the latter case the call goes on, until the cluster says what became of it.
+ * <p>The client uses one connection at a time ({@link Connections}). On a new connection, it resends every unanswered
+ * call with the same sequence number; the session ensures that the call takes effect once. Retryable refusals are
+ * retried after a delay. On a timeout, the handler receives the outcome: not applied, or unknown. A call with an
+ * unknown outcome stays active until the cluster answers it.
  */
 public final class RequestSender {
     private static final long SWEEP_MILLIS = 100;
     private static final long RETRY_MILLIS_MIN = 10;
     private static final long RETRY_MILLIS_MAX = 320;
-    /** Whatever a node says: some calls have no deadline, and would never be heard of again. */
+    /** Caps the retry delay that a node asks for. Otherwise a call without a deadline could wait forever. */
     private static final long RETRY_AFTER_MILLIS_MAX = 60_000;
-    /** The most calls under way: enough to keep a node busy. The others wait here, where heartbeats pass them. */
+    /**
+     * The maximum number of calls in flight, enough to keep a node busy. Others are queued; heartbeats skip the queue.
+     */
     private static final int UNDER_WAY_MAX = 200;
     /**
-     * How many answers of a session the cluster may have to keep because an earlier request has none yet. It keeps 10,000 at most,
-     * and then refuses requests.
+     * The limit on answers that the cluster must keep for a session while an earlier request is unanswered. The cluster
+     * keeps at most 10,000, and then refuses requests.
      */
     private static final int ANSWERS_KEPT_MAX = 4_000;
 
@@ -69,13 +71,13 @@ public final class RequestSender {
 
     private final Set<PendingCall> calls = new LinkedHashSet<>();
     /**
-     * To be sent as soon as they can be; not those that were told to come back later, until they do. In the order in which they were
-     * made: a call that has to be sent again goes before all newer ones, or the cluster would have to keep their answers.
+     * Calls ready to be sent, excluding those in a retry delay. They are in submission order: a resent call must go
+     * before newer calls, or the cluster would have to keep the newer calls' answers.
      */
     private final Set<PendingCall> waiting = new TreeSet<>();
-    /** Of those that wait the urgent ones, which are not counted. */
+    /** Queued priority calls. The limit on calls in flight does not apply to them. */
     private final Set<PendingCall> urgent = new LinkedHashSet<>();
-    /** To be sent again after a while, or as soon as there is news of a leader: the node they were sent to knew none. */
+    /** Calls refused by a node that knew no leader. They are resent after a delay, or once a leader is reported. */
     private final Set<PendingCall> leaderless = new LinkedHashSet<>();
 
     private long lastCallId;
@@ -102,7 +104,7 @@ public final class RequestSender {
 
     // ---- calls
 
-    /** Takes a call on. */
+    /** Queues a call and sends it as soon as possible. */
     public void submit(PendingCall call, DeferredActions deferred) {
         if (closed) {
             fail(
@@ -129,7 +131,7 @@ public final class RequestSender {
         (call.isUrgent() ? urgent : waiting).add(call);
     }
 
-    /** Lets go of a call without telling anybody. */
+    /** Removes a call without notifying its handler. */
     public void drop(PendingCall call) {
         calls.remove(call);
         waiting.remove(call);
@@ -144,12 +146,12 @@ public final class RequestSender {
         }
     }
 
-    /** All calls that are of a session. */
+    /** Returns the pending calls of a session. */
     public List<PendingCall> callsOf(ClientSession session) {
         return calls.stream().filter(call -> call.session == session).toList();
     }
 
-    /** Sends whatever can be sent now: a session was opened or attached, or there is room again. */
+    /** Sends the queued calls that are ready, after a session was opened or attached or calls in flight finished. */
     public void sendWaiting(DeferredActions deferred) {
         ControlConnection to = connections.current();
         if (to == null || !to.open) {
@@ -157,11 +159,11 @@ public final class RequestSender {
         }
         List.copyOf(urgent).forEach(call -> sendIfPossible(call, deferred));
         List<V1.Call> messages = new ArrayList<>();
-        // Those that can't be sent yet keep none from it that come behind them.
+        // A call that can't be sent yet does not block the calls behind it.
         for (Iterator<PendingCall> each = waiting.iterator(); each.hasNext() && to.calls.size() < UNDER_WAY_MAX; ) {
             PendingCall call = each.next();
             if (hasToWaitForEarlier(call)) {
-                break; // so have all behind it, which are newer
+                break; // all newer calls must wait too
             }
             if (canBeSent(call, to, deferred)) {
                 each.remove();
@@ -195,7 +197,7 @@ public final class RequestSender {
                 && !call.isUrgent();
     }
 
-    /** Not if its session is not known at the other end yet; then that is seen to. */
+    /** Whether the call can be sent now. If its session is not attached yet, starts attaching it and returns false. */
     private boolean canBeSent(PendingCall call, ControlConnection to, DeferredActions deferred) {
         if (call.session == null) {
             return true;
@@ -267,13 +269,13 @@ public final class RequestSender {
         }
     }
 
-    /** There is news of a leader: those that were told to come back for want of one can be sent. */
+    /** Requeues the calls that were refused because no leader was known. */
     void retryLeaderless() {
         leaderless.forEach(this::await);
         leaderless.clear();
     }
 
-    // ---- what comes back
+    // ---- responses
 
     void received(ControlConnection from, V1.ControlReply frame) {
         lock.run(deferred -> {
@@ -284,7 +286,7 @@ public final class RequestSender {
             from.revision = Math.max(from.revision, frame.getRevision());
             if (!from.open) {
                 connections.opened(from, deferred);
-                if (from.over) { // it is not needed
+                if (from.over) { // an unneeded standby connection was closed
                     return;
                 }
             }
@@ -329,7 +331,7 @@ public final class RequestSender {
         } else if (refused.code().isRetryable()) {
             call.recovering = refused.code() == ErrorCode.RECOVERING;
             call.limited = refused.code() == ErrorCode.RATE_LIMITED ? refused : null;
-            // Whoever answers that has done nothing, whether it came by the log or not.
+            // RECOVERING means that the call was not applied, even if it went through the log.
             call.maybeProposed |= !answer.getNotProposed() && !call.recovering;
             connections.refused(from, refused, deferred);
             if (refused.code() == ErrorCode.UNAVAILABLE) {
@@ -346,7 +348,7 @@ public final class RequestSender {
         }
     }
 
-    /** There is an answer, so asking again would bring the same; but what it says only others know. */
+    /** Fails a call whose answer this client can't decode. A retry would return the same answer. */
     private void unreadable(
             PendingCall call, ControlConnection from, IllegalArgumentException why, DeferredActions deferred) {
         log.error("could not {}: this version of the client can't read the answer of {}", call, from.endpoint, why);
@@ -398,7 +400,7 @@ public final class RequestSender {
         if (!(result instanceof Refused refused)) {
             connections.lose(from, "it gave an unexpected answer to a request to attach", deferred);
         } else if (refused.code() == ErrorCode.RECOVERING && (session.over || session.reclaiming != null)) {
-            // Being reclaimed it is attached to by that; nobody reclaims one that is to be closed.
+            // A reclaim attaches the session itself. A session that is being closed is never reclaimed.
             if (session.over) {
                 keeper.sessionGone(session, refused, deferred);
             }
@@ -412,7 +414,7 @@ public final class RequestSender {
     private long delayMillis(PendingCall call, Refused refused) {
         if (refused.detail() instanceof Detail.RetryAfter retryAfter) {
             long millis = Math.max(1, Math.min(retryAfter.millis(), RETRY_AFTER_MILLIS_MAX));
-            // Not all at once who were told the same.
+            // Add jitter, so that calls with the same delay are not all retried at once.
             return millis + random.nextLong(millis / 4 + 1);
         }
         long millis = RETRY_MILLIS_MIN << Math.min(call.attempts, 5);
@@ -427,7 +429,7 @@ public final class RequestSender {
                 .toList();
     }
 
-    /** The calls under way on a connection that has ended will be sent again on another. */
+    /** Requeues the calls in flight on an ended connection, to be resent on the next connection. */
     void takeBack(ControlConnection from, DeferredActions deferred) {
         for (PendingCall call : List.copyOf(from.calls.values())) {
             call.maybeProposed = true;
@@ -438,7 +440,7 @@ public final class RequestSender {
         deferred.add(() -> lock.run(this::sendWaiting));
     }
 
-    /** The leader has got to that revision. */
+    /** Records that the leader has reached the revision. */
     public void leaderIsAt(Revision revision, DeferredActions deferred) {
         connections.leaderIsAt(revision, deferred);
     }
@@ -470,7 +472,7 @@ public final class RequestSender {
         });
     }
 
-    /** The node will not talk to us, and none of its cluster will: nobody need wait for that to change. */
+    /** Fails all calls at once: the node rejects this client, and the cluster's other nodes would too. */
     private void refused(ControlConnection gone, StreamFailure why, DeferredActions deferred) {
         gone.open = false;
         for (PendingCall call : List.copyOf(calls)) {
@@ -483,9 +485,9 @@ public final class RequestSender {
         }
     }
 
-    // ---- the clock
+    // ---- timeouts
 
-    /** Looks at the clock before long, and from then on while there is anything to look for. */
+    /** Schedules the timeout check, which repeats while calls or connection attempts are pending. */
     void sweepLater() {
         if (!sweeping && !closed) {
             sweeping = true;
@@ -552,13 +554,13 @@ public final class RequestSender {
                 deferred);
     }
 
-    /** What is known about a call that has no answer. */
+    /** Returns the outcome of an unanswered call: not applied, or unknown. */
     public static Outcome outcome(PendingCall call) {
         boolean mayHaveBeenProposed = call.command != null && (call.maybeProposed || call.connection != null);
         return mayHaveBeenProposed ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
     }
 
-    /** Lets go of everything. */
+    /** Fails all pending calls and closes the connections. */
     public void close(DeferredActions deferred) {
         closed = true;
         for (PendingCall call : List.copyOf(calls)) {

@@ -15,7 +15,9 @@ import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Transaction;
 import java.util.stream.Collectors;
 
-/** What a request asks for, as its user would say it: "put /orders/42 in shop". For messages that begin with "could not". */
+/**
+ * Describes a request in the user's terms, such as "put /orders/42 in shop", for messages that begin with "could not".
+ */
 public final class RequestText {
     private RequestText() {}
 

@@ -33,7 +33,7 @@ public final class StatusReader {
             .thenComparing(V1.StatusReply::getTerm)
             .thenComparing(V1.StatusReply::getAppliedIndex);
 
-    /** Nobody waits for a status longer than a day. */
+    /** The upper limit of the wait for a status. */
     private static final long WAIT_MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
 
     private final Wire wire;
@@ -41,7 +41,7 @@ public final class StatusReader {
     private final Duration wait;
     private final long untilNanos;
 
-    /** A reader that waits for all nodes together for so long from now on. */
+    /** Creates a reader with one deadline for all nodes, {@code wait} from now. */
     public StatusReader(Wire wire, Scheduler scheduler, Duration wait) {
         this.wire = wire;
         this.scheduler = scheduler;
@@ -50,7 +50,7 @@ public final class StatusReader {
                 scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(Durations.millis(wait), WAIT_MILLIS_MAX));
     }
 
-    /** What the nodes at these endpoints say, and the members that they know besides. */
+    /** Returns the status of the nodes at these endpoints, and of the other members that they report. */
     public List<NodeStatus> read(List<String> endpoints) throws InterruptedException {
         Map<String, CompletableFuture<V1.StatusReply>> asked = new LinkedHashMap<>();
         endpoints.forEach(endpoint -> asked.put(endpoint, ask(endpoint)));
@@ -70,7 +70,7 @@ public final class StatusReader {
         return all;
     }
 
-    /** The members as the leader knows them or, if none of these nodes leads, the node that has got furthest. */
+    /** Returns the members as reported by the leader or, if none of these nodes leads, by the most up-to-date node. */
     public List<Admin.Member> members(List<String> endpoints) throws InterruptedException {
         List<CompletableFuture<V1.StatusReply>> asked =
                 endpoints.stream().map(this::ask).toList();
@@ -97,7 +97,7 @@ public final class StatusReader {
     private CompletableFuture<V1.StatusReply> ask(String endpoint) {
         try {
             return wire.status(endpoint);
-        } catch (RuntimeException e) { // no endpoint at all, as far as the wire is concerned
+        } catch (RuntimeException e) { // the wire rejects the endpoint as invalid
             return CompletableFuture.failedFuture(e);
         }
     }

@@ -1,5 +1,5 @@
 /**
- * Calls on their way to a node and back: which node to talk to, what is under way, and what is sent again after a failure.
+ * Delivers calls to nodes: chooses the node, tracks calls in flight, and resends them after a failure.
  *
  * <p>Numbering commands and keeping the session alive belongs in {@code session}; gRPC belongs in {@code wire}.
  */

@@ -14,11 +14,11 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A body that runs under a lease on a user's executor. The body runs once at most, whatever the executor does: it may refuse
- * the task, forget it, run it twice, or run it after nobody wants it any more.
+ * A body that runs under a lease on a user's executor. The body runs at most once, even if the executor rejects the
+ * task, discards it, runs it twice, or runs it after cancellation.
  */
 final class AsyncBody<T extends @Nullable Object> {
-    /** How often this client checks whether the executor has forgotten the task. */
+    /** How often the client checks whether the executor has discarded the task. */
     private static final long CHECK_MILLIS = 1_000;
 
     private final SessionKeeper keeper;
@@ -32,7 +32,7 @@ final class AsyncBody<T extends @Nullable Object> {
 
     private boolean abandoned;
 
-    /** @param owner of the lease, for whom the body works: what it writes there is not locked for it */
+    /** @param owner the lease's owner; the body runs as this owner, so the lease does not block its writes */
     AsyncBody(SessionKeeper keeper, LeaseBody<T> body, String owner) {
         this.keeper = keeper;
         this.body = body;
@@ -52,14 +52,14 @@ final class AsyncBody<T extends @Nullable Object> {
         }
         if (!isSettled()) {
             checkLater(new WeakReference<>(task));
-            // After the client is closed nothing is checked any more.
+            // The periodic check stops when the client closes, so also react to the loss of the lease.
             lease.lost()
                     .thenAccept(why -> refuse(new LeaseLostException(why, "the lease was lost before the body began")));
         }
         return ended;
     }
 
-    /** Nobody waits for the body any more: it never begins, or it is interrupted. */
+    /** Cancels the body: prevents it from starting, or interrupts it if it is running. */
     void abandon() {
         synchronized (this) {
             abandoned = true;
@@ -70,7 +70,7 @@ final class AsyncBody<T extends @Nullable Object> {
         refuse(new CancellationException("the future was completed before the body began"));
     }
 
-    /** The body will not run, unless it has begun. */
+    /** Prevents the body from running and fails the future, unless the body has already started. */
     private void refuse(Throwable why) {
         if (settle()) {
             ended.completeExceptionally(why);
@@ -89,8 +89,8 @@ final class AsyncBody<T extends @Nullable Object> {
     }
 
     /**
-     * An executor that was shut down, or one that discards tasks, tells nobody that a task will never run. But then nothing
-     * refers to the task any more, and the garbage collector clears this reference.
+     * Detects a task that the executor has silently discarded, for example at shutdown. Such a task is unreachable, so
+     * the garbage collector clears the weak reference.
      */
     private void checkLater(WeakReference<Task> task) {
         keeper.scheduler().schedule(CHECK_MILLIS, () -> {
@@ -136,7 +136,7 @@ final class AsyncBody<T extends @Nullable Object> {
         Throwable thrown = null;
         try {
             value = Owners.runAs(owner, () -> lease.call(body.under(lease)));
-        } catch (Throwable e) { // whatever it is, the lease must not stay behind
+        } catch (Throwable e) { // the lease must be released after any failure
             thrown = e;
         }
         stop();
@@ -147,7 +147,7 @@ final class AsyncBody<T extends @Nullable Object> {
         }
     }
 
-    /** The interrupt of {@link #abandon} is not left to what the thread does next. */
+    /** Clears the interrupt from {@link #abandon}, so that it does not affect the thread's next task. */
     private synchronized void stop() {
         running = null;
         if (abandoned) {

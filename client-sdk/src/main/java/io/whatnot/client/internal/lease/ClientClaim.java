@@ -13,7 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A claim that was granted to this client: the lease that it is, which does everything, seen as one of slots. */
+/** A claim on slots that was granted to this client. Delegates to the underlying lease. */
 final class ClientClaim implements SemaphoreClaim {
     private final LeaseContext lease;
 

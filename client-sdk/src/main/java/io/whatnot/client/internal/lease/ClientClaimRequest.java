@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A claim that some client may ask for: a lease whose one target is a claim. */
+/** A request for a claim: a lease request whose only target is the claim. */
 final class ClientClaimRequest implements ClaimRequest {
     private final ClientLeaseRequest lease;
 
@@ -65,7 +65,7 @@ final class ClientClaimRequest implements ClaimRequest {
         CompletableFuture<LeaseContext> acquired = lease.acquireAsync();
         return ClientFuture.of(
                 acquired.thenApply(ClientClaim::new),
-                Runnable::run, // where that one is completed, which is where users' code may run
+                Runnable::run, // the source already completes on a thread where user code may run
                 () -> acquired.cancel(false),
                 LeaseContext::releaseAsync);
     }

@@ -44,7 +44,7 @@ public final class ClientLease implements LeaseContext {
     private final Result.Granted granted;
     private final List<Target> targets;
     private final CompletableFuture<LossReason> lost = new CompletableFuture<>();
-    /** When it ends unless renewed; none: with its session. */
+    /** When the lease expires unless it is renewed; {@code NONE} if it lasts as long as its session. */
     private volatile Deadline deadline;
     /** Whether it was lost or released. */
     private volatile boolean over;
@@ -74,7 +74,7 @@ public final class ClientLease implements LeaseContext {
         this.expiry = new RestartableTimer(keeper.scheduler(), keeper.lock(), this::watchBound);
     }
 
-    /** A claim with the pool that serves it, which it is reclaimed with. */
+    /** Returns the targets. A claim's target includes the pool that serves it, which a reclaim needs. */
     private static List<Target> targets(LeaseCommand.Acquire acquire, Result.Granted granted) {
         if (!acquire.isClaim()) {
             return acquire.targets();
@@ -113,7 +113,7 @@ public final class ClientLease implements LeaseContext {
         }
         long left = heldUntilNanos() - keeper.leaseNanos();
         if (left <= 0) {
-            // Whoever has been told no is never told yes again, whatever answer may be on its way.
+            // Once reported as not held, the lease must stay lost, even if a confirmation is in flight.
             keeper.lock().run(deferred -> lose(LossReason.UNPROVEN, deferred));
         }
         return Math.max(0, left);
@@ -147,7 +147,7 @@ public final class ClientLease implements LeaseContext {
         return new LeaseLostException(why == null ? LossReason.UNPROVEN : why, message);
     }
 
-    /** Has a lease with a ttl told lost when its time is up; others are their session's affair. */
+    /** Schedules the expiry check of a lease with a ttl. Other leases end with their session. */
     void watchBound(DeferredActions deferred) {
         if (deadline.isNone() || over) {
             return;
@@ -159,7 +159,7 @@ public final class ClientLease implements LeaseContext {
         }
     }
 
-    /** What it is reclaimed by in a new epoch. */
+    /** Describes the lease for a reclaim in a new epoch. */
     public SessionCommand.Held held() {
         return new SessionCommand.Held(
                 id().sequence(),
@@ -168,21 +168,27 @@ public final class ClientLease implements LeaseContext {
                 granted.token());
     }
 
-    /** It is held on in a new epoch. Guarded. */
+    /** Records that the lease was reclaimed in a new epoch. Requires the client lock. */
     public void reclaimed(long deadlineMillis, long epoch) {
         if (!deadline.isNone()) {
             deadline = deadline.orLater(deadlineMillis, epoch);
         }
     }
 
-    /** With a ttl it is lost when that may be over; without one it goes with its session. Guarded. */
+    /**
+     * Marks the lease as lost if its ttl may have expired. A lease without a ttl ends with its session. Requires the
+     * client lock.
+     */
     public void loseIfUnproven(DeferredActions deferred) {
         if (!deadline.isNone() && keeper.bound().notReachedBefore(deadline) - keeper.leaseNanos() <= 0) {
             lose(LossReason.EXPIRED, deferred);
         }
     }
 
-    /** It is lost: whoever cares is told, once, and the cluster is told to end it, in case it has not. Guarded. */
+    /**
+     * Marks the lease as lost, notifies its users once, and releases it in case the cluster still has it. Requires the
+     * client lock.
+     */
     public void lose(LossReason why, DeferredActions deferred) {
         if (over) {
             return;
@@ -202,7 +208,7 @@ public final class ClientLease implements LeaseContext {
 
     @Override
     public CompletableFuture<LossReason> lost() {
-        // One task for each that asks: a callback that blocks does not keep the others from hearing of the loss.
+        // One task per caller, so that a blocking callback does not delay the notification of the others.
         return lost.isDone() ? lost.copy() : ClientFuture.of(lost, keeper.callbacks());
     }
 
@@ -261,9 +267,9 @@ public final class ClientLease implements LeaseContext {
         };
     }
 
-    // ---- working under it
+    // ---- running code under the lease
 
-    /** Interrupts a thread if that still runs what it was made for. */
+    /** Interrupts a thread, but only while it still runs the body. */
     private static final class Interruption {
         private final Thread thread;
         private boolean ended;
@@ -280,7 +286,7 @@ public final class ClientLease implements LeaseContext {
             }
         }
 
-        /** Whether it has interrupted; it will not any more. */
+        /** Prevents later interrupts, and returns whether the thread was interrupted. */
         synchronized boolean end() {
             ended = true;
             return fired;
@@ -317,7 +323,7 @@ public final class ClientLease implements LeaseContext {
         return result;
     }
 
-    /** Whether the body was interrupted; the interrupt is not left to what comes after it. */
+    /** Returns whether the body was interrupted, and clears that interrupt so that it does not affect later code. */
     private boolean end(Interruption interruption) {
         keeper.lock().run(deferred -> bodies.remove(interruption));
         boolean fired = interruption.end();
@@ -331,7 +337,7 @@ public final class ClientLease implements LeaseContext {
         return lostException("the lease on " + targets() + " was lost during the work: " + reason);
     }
 
-    // ---- ending it
+    // ---- releasing
 
     @Override
     public CompletableFuture<Void> releaseAsync() {
@@ -357,7 +363,7 @@ public final class ClientLease implements LeaseContext {
         });
     }
 
-    /** However long it takes: a lease that this client does not use must not stay in others' way. */
+    /** Sends the release without a deadline, because an unused lease must not keep blocking other clients. */
     private void sendRelease(CompletableFuture<Void> done, DeferredActions deferred) {
         keeper.sendIn(
                 session,
@@ -372,7 +378,7 @@ public final class ClientLease implements LeaseContext {
 
                     @Override
                     public void failed(WhatnotException why, DeferredActions deferred) {
-                        deferred.add(() -> done.complete(null)); // its session is over, and so is it
+                        deferred.add(() -> done.complete(null)); // the lease ended with its session
                     }
                 },
                 deferred);
@@ -390,7 +396,7 @@ public final class ClientLease implements LeaseContext {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (TimeoutException | ExecutionException e) {
-            return; // by now it has ended by itself, or goes on being released
+            return; // the lease has expired, or the release continues in the background
         }
     }
 

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A lease that some client may ask for. */
+/** An immutable request for a lease. */
 public final class ClientLeaseRequest implements LeaseRequest {
     private final SessionKeeper keeper;
     private final String namespace;
@@ -120,7 +120,7 @@ public final class ClientLeaseRequest implements LeaseRequest {
         }
     }
 
-    /** Asks, and keeps its place in the queue when the thread is interrupted; the thread stays interrupted. */
+    /** Acquires the lease. After an interrupt, the request stays queued and the thread keeps its interrupt flag. */
     LeaseContext acquireUninterruptibly() {
         return Errors.awaitUninterruptibly(
                 ask(owner == null ? Owners.ofThread() : owner).granted());
@@ -165,7 +165,7 @@ public final class ClientLeaseRequest implements LeaseRequest {
     private LeaseTicket ask(String owner) {
         LeaseCommand.Acquire acquire = new LeaseCommand.Acquire(
                 namespace, targets, Durations.millis(ttl), Durations.millis(waitTimeout), label);
-        // Should the cluster not say in time that the wait is over, this client does.
+        // The client ends the wait itself if the cluster does not report the timeout in time.
         long deadline = keeper.requestDeadline() + TimeUnit.MILLISECONDS.toNanos(acquire.waitMillis());
         Consumer<QueuePosition> listener = position -> keeper.callbacks().execute(() -> tell(position));
         LeaseTicket ticket = new LeaseTicket(keeper, acquire, Owners.checked(owner), deadline, listener);
@@ -176,7 +176,7 @@ public final class ClientLeaseRequest implements LeaseRequest {
     private void tell(QueuePosition position) {
         try {
             onQueued.accept(position);
-        } catch (Throwable e) { // whatever it is, the request goes on
+        } catch (Throwable e) { // no listener failure may stop the request
             keeper.logger(ClientLeaseRequest.class)
                     .error("the listener of a request for {} in {} failed", targets, namespace, e);
         }

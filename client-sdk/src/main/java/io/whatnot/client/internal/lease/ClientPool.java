@@ -18,13 +18,13 @@ import io.whatnot.core.model.Target;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A semaphore pool, by way of a client. */
+/** The client's implementation of a semaphore pool. */
 public final class ClientPool implements SemaphorePool {
     private final Requests requests;
     private final String namespace;
     private final AbsolutePath path;
 
-    /** The lease that changes name, or null. */
+    /** The lease under which the pool is changed, or null. */
     private final @Nullable LeaseContext lease;
 
     public ClientPool(Requests requests, String namespace, AbsolutePath path) {
@@ -52,12 +52,12 @@ public final class ClientPool implements SemaphorePool {
         return path;
     }
 
-    /** The command that makes a pool here for this path alone. */
+    /** Returns the command that creates a pool that serves only this path. */
     PoolCommand creation(long size) {
         return new PoolCommand.Create(namespace, path, size, false, false, 0);
     }
 
-    /** Makes the pool unless there is one; goes on when the thread is interrupted. */
+    /** Creates the pool unless it exists. Not interruptible. */
     void createIfAbsent(PoolCommand creation) {
         try {
             Errors.awaitUninterruptibly(requests.command(Owners.ofThread(), creation, Result.Done.class));

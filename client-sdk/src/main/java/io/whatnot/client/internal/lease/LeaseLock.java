@@ -18,14 +18,14 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
 /**
- * Leases as a {@link Lock}: each thread that locks gets one, and each time it locks again another, which the cluster grants
- * at once, for they are of one owner.
+ * A reentrant {@link Lock} backed by leases. Each lock call acquires one lease. The cluster grants a thread's further
+ * leases at once, because they have the same owner.
  */
 public final class LeaseLock implements Lock {
     private static final Duration LONGEST = Duration.ofMillis(LeaseCommand.TTL_MILLIS_MAX);
 
     /**
-     * What a thread has locked. All locks that a client makes for the same thing are the same lock.
+     * Identifies a lock held by a thread. A client's lock objects with equal namespace and targets are the same lock.
      *
      * @param thread the thread
      * @param namespace where the lock is
@@ -35,7 +35,7 @@ public final class LeaseLock implements Lock {
 
     private final ClientLeaseRequest request;
     private final String name;
-    /** What the threads of this client have, the last they got first. Only that thread changes its own. */
+    /** The leases that this client's threads hold, newest first. Each thread changes only its own entries. */
     private final Map<Held, Deque<LeaseContext>> held;
 
     public LeaseLock(ClientLeaseRequest request, Map<Held, Deque<LeaseContext>> held) {
@@ -59,7 +59,7 @@ public final class LeaseLock implements Lock {
                 add(request.waitTimeout(LONGEST).acquireUninterruptibly());
                 return;
             } catch (LockTimeoutException e) {
-                // a day is the longest wait there is
+                // one request can wait for at most a day, so ask again
             }
         }
     }
@@ -67,11 +67,11 @@ public final class LeaseLock implements Lock {
     @Override
     public void lockInterruptibly() throws InterruptedException {
         while (!tryLock(LONGEST)) {
-            // a day is the longest wait there is
+            // one request can wait for at most a day, so ask again
         }
     }
 
-    /** Takes no notice of interrupts, as locks of the JDK do. */
+    /** Ignores interrupts, like the JDK's locks. */
     @Override
     public boolean tryLock() {
         try {
@@ -99,7 +99,7 @@ public final class LeaseLock implements Lock {
             return false;
         } catch (WhatnotException e) {
             if (e.code() == ErrorCode.TIMEOUT) {
-                return false; // the cluster did not say so in time; the request is withdrawn
+                return false; // the cluster did not answer in time; the request is withdrawn
             }
             throw e;
         }

@@ -24,11 +24,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request for a lease, from its asking until it is granted, refused or taken back. Guarded, but for its future.
+ * Tracks a lease request until it is granted, refused or withdrawn. Guarded by the client lock, except for its future.
  *
- * <p>The cluster tells in two ways what became of a request: the leader answers it, and the node that this client is
- * connected to pushes what it finds in the log. The two may come in any order, and more than once. So both mean the same
- * here: whichever comes first is the answer, and what comes after the request was granted or refused changes nothing.
+ * <p>The cluster reports the result in two ways: the leader answers the request, and the connected node pushes the
+ * result from its log. Answers and pushes may arrive in any order and more than once, so this class treats them alike.
+ * The first to arrive counts. Messages after a grant or refusal are ignored.
  */
 public final class LeaseTicket implements Handler {
     private static final long CHECK_MILLIS = 200;
@@ -37,25 +37,25 @@ public final class LeaseTicket implements Handler {
     private final LeaseCommand.Acquire acquire;
     private final String owner;
     private final long deadlineNanos;
-    /** When the wait in the queue is over for this client if no node can be reached. */
+    /** When the client abandons a queued request if no node is reachable. */
     private final long unreachedNanos;
-    /** When the wait is over. */
+    /** When the requested wait timeout ends. */
     private final long waitNanos;
-    /** When it gives up asking if no node can be reached, although the wait may last longer. */
+    /** When the client abandons an unanswered request if no node is reachable, even before the wait timeout. */
     private long answerNanos;
 
     private final Consumer<QueuePosition> onQueued;
     private final CompletableFuture<ClientLease> granted = new CompletableFuture<>();
-    /** The cluster ends a wait in its time; should nothing be heard of that, the caller is not to wait for ever. */
+    /** Ends the wait if the cluster does not report the timeout, so that the caller does not wait forever. */
     private final RestartableTimer giveUp;
 
-    /** While there is no answer. */
+    /** The unanswered call, or null. */
     private @Nullable PendingCall call;
 
     private @Nullable ClientSession session;
     private long sequence;
     private boolean queued;
-    /** Whether it was granted, was refused, failed or was taken back. */
+    /** Whether the request was granted, refused or withdrawn, or has failed. */
     private boolean over;
 
     LeaseTicket(
@@ -80,7 +80,7 @@ public final class LeaseTicket implements Handler {
         return nanos - others < 0 ? nanos : others;
     }
 
-    /** Completes, on whatever thread learns of it, when it is granted or refused. */
+    /** Completes when the request is granted or refused, on the thread that receives the result. */
     CompletableFuture<ClientLease> granted() {
         return granted;
     }
@@ -89,7 +89,7 @@ public final class LeaseTicket implements Handler {
         moved(keeper.send(owner, acquire, deadlineNanos, this, deferred));
     }
 
-    /** It is sent under another number: from now on pushes for that number are for it. */
+    /** Registers the request under its new sequence number, so that pushes for that number reach it. */
     @Override
     public void moved(PendingCall now) {
         now.unreachedDeadlineNanos = answerNanos;
@@ -116,7 +116,7 @@ public final class LeaseTicket implements Handler {
         leaveSession();
     }
 
-    // ---- what becomes of it
+    // ---- results
 
     @Override
     public void answered(Answered answer, DeferredActions deferred) {
@@ -126,7 +126,7 @@ public final class LeaseTicket implements Handler {
         }
     }
 
-    /** A push says what became of it. If there is no answer yet, none is needed any more. */
+    /** Handles a pushed result, and drops the pending call because its answer is no longer needed. */
     public void pushed(Result result, DeferredActions deferred) {
         if (call != null) {
             keeper.sender().drop(call);
@@ -145,7 +145,7 @@ public final class LeaseTicket implements Handler {
             }
             waits();
         } else if (result instanceof Result.Granted && in.reclaiming != null) {
-            // In an epoch that is over; in the new one somebody else may hold it. It is asked again.
+            // The grant is from an old epoch, and another client may hold the lease now. The request will be resent.
             waits();
         } else if (result instanceof Result.Granted lease) {
             end();
@@ -154,7 +154,7 @@ public final class LeaseTicket implements Handler {
             held.watchBound(deferred);
             deferred.add(() -> granted.complete(held));
         } else if (result instanceof Refused refused && refused.code() == ErrorCode.STALE_REQUEST) {
-            // The cluster has forgotten that it waits, but not that its number was used: it has to wait under another.
+            // The cluster lost the queued request but knows that its sequence number was used. Resend with a new one.
             answerNanos = keeper.requestDeadline();
             moved(keeper.sendIn(in, owner, acquire, deadlineNanos, this, deferred));
         } else if (result instanceof Refused refused) {
@@ -181,7 +181,7 @@ public final class LeaseTicket implements Handler {
     private void timeIsUp(DeferredActions deferred) {
         long left = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - keeper.nanoTime());
         if (left > 0 && keeper.sender().isServed()) {
-            askAgain(deferred); // the cluster may only be late; if it is gone, this shows it
+            askAgain(deferred); // shows whether the cluster is only slow or is unreachable
             giveUp.start(Math.min(left, CHECK_MILLIS));
             return;
         }
@@ -195,7 +195,7 @@ public final class LeaseTicket implements Handler {
                 deferred);
     }
 
-    /** The cluster says for how many milliseconds the request waited, which may be a whole day. */
+    /** Makes a timeout message readable. The cluster reports the wait in milliseconds, even if it was a whole day. */
     private Refused readable(Refused refused) {
         if (refused.code() != ErrorCode.LOCK_TIMEOUT || acquire.waitMillis() == 0) {
             return refused;
@@ -225,15 +225,15 @@ public final class LeaseTicket implements Handler {
         deferred.add(() -> granted.completeExceptionally(new WhatnotException(code, Outcome.NOT_APPLIED, why)));
     }
 
-    /** The connection is new: a push may have been lost with the old one. */
+    /** Resends the request, because a push may have been lost with the previous connection. */
     public void askAgain(DeferredActions deferred) {
-        if (call == null) { // else it is sent again by itself
+        if (call == null) { // a pending call is resent automatically
             call = new PendingCall(session(), sequence, owner, acquire, true, PendingCall.NO_DEADLINE, this);
             keeper.sender().submit(call, deferred);
         }
     }
 
-    /** Nobody wants it any more: it is withdrawn, or released if it was granted meanwhile. */
+    /** Withdraws the request. If the lease was granted in the meantime, it is released. */
     void takeBack(DeferredActions deferred) {
         ClientSession in = session();
         if (over || in.over) {
@@ -259,7 +259,7 @@ public final class LeaseTicket implements Handler {
                 deferred);
     }
 
-    /** A cancel is sent until it is answered, or the session is over; nobody waits for that. */
+    /** Handles a cancel command, which is retried in the background until it is answered or the session ends. */
     private record Withdrawal(ClientSession session, String owner, long sequence) implements Handler {
         @Override
         public void answered(Answered answer, DeferredActions deferred) {

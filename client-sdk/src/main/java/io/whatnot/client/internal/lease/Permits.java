@@ -7,15 +7,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The permits of one semaphore that this client has acquired and not released. Claims end as a whole, so some permits may be
- * released while their claim goes on. Not safe for several threads at once.
+ * The permits of one semaphore that this client has acquired and not released. A claim can end only as a whole, so it
+ * may stay held after some of its permits are released. Not thread-safe.
  */
 public final class Permits {
-    /** By how many permits they have, the latest last. */
+    /** Claims by their number of permits, newest last. */
     private final TreeMap<Long, List<SemaphoreClaim>> claims = new TreeMap<>();
 
     private long acquired;
-    /** Of those acquired, how many were released that no claim could be ended for. */
+    /** The number of released permits whose claims could not be ended yet. */
     private long released;
 
     void add(SemaphoreClaim claim) {
@@ -23,21 +23,21 @@ public final class Permits {
         acquired += claim.slots();
     }
 
-    /** How many are acquired. */
+    /** Returns the number of permits that are acquired and not released. */
     long count() {
         return acquired - released;
     }
 
     /**
-     * The claims that are to end with so many permits more released: the largest that are no more than that. Of those with as many
-     * permits one that was lost goes first, for the others protect work that goes on.
+     * Releases permits and returns the claims to end: the largest that the released permits cover. Among claims of
+     * equal size, a lost claim goes first, because the others still protect running work.
      */
     List<SemaphoreClaim> take(int permits) {
         released += permits;
         List<SemaphoreClaim> taken = new ArrayList<>();
         for (Long size = claims.floorKey(released); size != null; size = claims.floorKey(released)) {
             List<SemaphoreClaim> ofSize = Optional.ofNullable(claims.get(size)).orElseThrow();
-            // A session is lost with all its claims, so what was lost is older than what is held.
+            // A session is lost with all its claims, so lost claims are older than held claims.
             taken.add(ofSize.remove(ofSize.get(0).isHeld() ? ofSize.size() - 1 : 0));
             if (ofSize.isEmpty()) {
                 claims.remove(size);

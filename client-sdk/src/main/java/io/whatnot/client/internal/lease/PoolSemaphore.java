@@ -18,25 +18,25 @@ import java.util.List;
 import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
-/** Claims on a pool as permits of a semaphore: what is acquired together is one claim, with an owner of its own. */
+/** A semaphore backed by a pool. Permits that are acquired together form one claim with its own owner. */
 public final class PoolSemaphore implements ClusterSemaphore {
     private static final Duration LONGEST = Duration.ofMillis(LeaseCommand.TTL_MILLIS_MAX);
 
     private final ClientPool pool;
     private final String name;
-    /** What this client has acquired, by the name of the semaphore: all objects for one path are the same semaphore. */
+    /** This client's permits by semaphore name. All objects for one path are the same semaphore. */
     private final ConcurrentMap<String, Permits> acquired;
-    /** Makes the pool; null if others do. */
+    /** The command that creates the pool; null if the pool is created elsewhere. */
     private final @Nullable PoolCommand creation;
-    /** Whether the pool is there, as far as is known. */
+    /** Whether the pool is assumed to exist. */
     private volatile boolean made;
 
-    /** The permits of a pool that others make. */
+    /** Creates a semaphore for a pool that is created elsewhere. */
     public PoolSemaphore(ClientPool pool, String name, ConcurrentMap<String, Permits> acquired) {
         this(pool, name, acquired, null);
     }
 
-    /** The permits of a pool that first use makes, with so many slots. */
+    /** Creates a semaphore whose first use creates a pool with {@code size} slots. */
     public PoolSemaphore(ClientPool pool, String name, ConcurrentMap<String, Permits> acquired, long size) {
         this(pool, name, acquired, pool.creation(size));
     }
@@ -50,7 +50,7 @@ public final class PoolSemaphore implements ClusterSemaphore {
         this.made = creation == null;
     }
 
-    /** What is done with the pool. */
+    /** An operation on the pool. */
     private interface Use<T, E extends Exception> {
         T run() throws E;
     }
@@ -88,7 +88,7 @@ public final class PoolSemaphore implements ClusterSemaphore {
     @Override
     public void acquire(int permits) throws InterruptedException {
         while (!tryAcquire(permits, LONGEST)) {
-            // a day is the longest wait there is
+            // one request can wait for at most a day, so ask again
         }
     }
 
@@ -99,12 +99,12 @@ public final class PoolSemaphore implements ClusterSemaphore {
                 add(use(() -> request(permits, LONGEST).acquireUninterruptibly()));
                 return;
             } catch (LockTimeoutException e) {
-                // a day is the longest wait there is
+                // one request can wait for at most a day, so ask again
             }
         }
     }
 
-    /** Takes no notice of interrupts, as the JDK's semaphores do. */
+    /** Ignores interrupts, like the JDK's semaphores. */
     @Override
     public boolean tryAcquire() {
         try {
@@ -127,8 +127,7 @@ public final class PoolSemaphore implements ClusterSemaphore {
             return false;
         } catch (WhatnotException e) {
             if (e.code() == ErrorCode.TIMEOUT) {
-                return false; // the cluster did not say so in time, perhaps for want of a leader; the request is
-                // withdrawn
+                return false; // no answer in time, perhaps because there is no leader; the request is withdrawn
             }
             throw e;
         }

@@ -46,12 +46,12 @@ final class UnderLease {
             LeaseContext lease, ClientFuture<T> result, T value, @Nullable Throwable thrown) {
         try {
             lease.releaseAsync().whenComplete((done, never) -> result.settle(value, thrown));
-        } catch (RuntimeException | Error e) { // a shortage of memory, say; the release itself is repeated
+        } catch (RuntimeException | Error e) { // for example out of memory; the release itself is retried
             result.settle(value, thrown == null ? e : thrown);
         }
     }
 
-    /** Never throws: whatever goes wrong in the user's function is the outcome of the work. */
+    /** Starts the work. Never throws: a failure of the user's function fails the returned future. */
     private static <T extends @Nullable Object> CompletableFuture<T> begun(
             LeaseContext lease, Function<LeaseContext, ? extends CompletionStage<T>> begin) {
         CompletableFuture<T> ended = new CompletableFuture<>();

@@ -1,7 +1,7 @@
 /**
- * Leases and claims as users hold them: requests for them, running code under them, and their form as JDK locks and semaphores.
+ * Leases and claims: requesting them, running code under them, and using them as JDK locks and semaphores.
  *
- * <p>How long the session behind them lasts is known in {@code session}.
+ * <p>The {@code session} package tracks how long their session lasts.
  */
 @NullMarked
 package io.whatnot.client.internal.lease;

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a cache shows at one revision. */
+/** The contents of a cache at one revision. */
 record CacheContents<V>(Revision revision, PathMap<Cached<V>> elements, int size, SubtreeDigest digest)
         implements Contents<V> {
     /**
@@ -30,7 +30,7 @@ record CacheContents<V>(Revision revision, PathMap<Cached<V>> elements, int size
         return new CacheContents<>(Revision.NONE, PathMap.empty(), 0, SubtreeDigest.EMPTY);
     }
 
-    /** The same with another element at a path, or with none. */
+    /** Returns a copy with the element at the path replaced, or removed if {@code now} is null. */
     CacheContents<V> with(String path, @Nullable Cached<V> now) {
         Cached<V> before = elements.get(path);
         SubtreeDigest others = before == null ? digest : digest.minus(before.digest);
@@ -45,7 +45,7 @@ record CacheContents<V>(Revision revision, PathMap<Cached<V>> elements, int size
         return element != null && element.value.isPresent() ? 1 : 0;
     }
 
-    /** The same at a later revision. */
+    /** Returns the same contents at a later revision. */
     CacheContents<V> at(Revision later) {
         return new CacheContents<>(later, elements, size, digest);
     }
@@ -66,7 +66,7 @@ record CacheContents<V>(Revision revision, PathMap<Cached<V>> elements, int size
         return new Values();
     }
 
-    /** A view that looks values up as the cache does, and sorts them when it is walked through. */
+    /** A map view that looks up values directly in the cache, and sorts them only for iteration. */
     private final class Values extends AbstractMap<String, V> {
         @Override
         public @Nullable V get(Object path) {

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Tells a listener the difference between what it was told last and what the cache shows. So no changes queue up for a slow listener,
- * only the paths where to look, up to a limit.
+ * Notifies a listener of the difference between the contents that it last saw and the current contents. For a slow
+ * listener, only a limited set of changed paths accumulates, not the changes themselves.
  */
 final class CacheListener<V> {
-    /** When more paths than that wait, everything is compared. */
+    /** If more paths than this are pending, the whole contents are compared. */
     private static final int PATHS_MAX = 1_000;
 
     private final Logger log;
@@ -34,17 +34,17 @@ final class CacheListener<V> {
     private final Executor callbacks;
 
     private final ReentrantLock lock = new ReentrantLock();
-    /** Where something may have changed since the listener was told; null for anywhere. Guarded. */
+    /** The paths that may have changed since the last notification; null for all paths. Guarded by the lock. */
     private @Nullable Set<String> paths = newPaths();
 
     private @Nullable WhatnotException end;
-    /** Whether a task is there that tells the listener. */
+    /** Whether a notification task is queued or running. */
     private boolean telling;
 
     private boolean waiting;
     private volatile boolean closed;
 
-    /** What the listener knows. Only the task uses it. */
+    /** The contents that the listener last saw. Used only by the notification task. */
     private CacheContents<V> told = CacheContents.empty();
 
     private boolean toldFirst;
@@ -70,7 +70,7 @@ final class CacheListener<V> {
         closed = true;
     }
 
-    /** The cache has changed there; null for anywhere. */
+    /** Schedules a notification for the changed paths; null means that any path may have changed. */
     void changed(@Nullable Set<String> where) {
         lock.lock();
         try {
@@ -137,7 +137,7 @@ final class CacheListener<V> {
     private void call(Runnable step) {
         try {
             step.run();
-        } catch (Throwable e) { // whatever it is, the listener is told what comes next
+        } catch (Throwable e) { // after any failure, the listener still gets later changes
             log.error("a listener of a cache failed", e);
         }
     }

@@ -57,7 +57,7 @@ public final class CountingLatch implements ClusterLatch {
                         && e.code() != ErrorCode.NO_SUCH_ELEMENT) {
                     throw e;
                 }
-                // another has counted meanwhile
+                // another caller counted down in the meantime; retry
             }
         }
     }
@@ -68,7 +68,7 @@ public final class CountingLatch implements ClusterLatch {
         return found.isPresent() ? count(found.get().value()) : initial;
     }
 
-    /** An element that was only registered, by whoever put something below it, has not been counted down yet. */
+    /** An element without a value, such as one registered by a put below it, still has the initial count. */
     private long count(Value value) {
         if (value.equals(Value.NONE)) {
             return initial;
@@ -125,7 +125,7 @@ public final class CountingLatch implements ClusterLatch {
         } catch (TimeoutException e) {
             return false;
         } catch (ExecutionException e) {
-            Errors.await(open); // throws why
+            Errors.await(open); // throws the cause
             throw new AssertionError(e);
         }
     }

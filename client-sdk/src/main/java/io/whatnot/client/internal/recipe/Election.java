@@ -25,9 +25,12 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** An election by way of a lease on its path. */
+/** A leader election in which the holder of the lease on the path is the leader. */
 public final class Election implements Leadership {
-    /** After its body has ended a candidate lets others have a turn, and one that fails at once does not keep the cluster busy. */
+    /**
+     * The pause after a candidate's body ends. It gives other candidates a turn, and keeps a body that fails at once
+     * from loading the cluster.
+     */
     private static final long PAUSE_MILLIS = 1_000;
 
     private final Logger log;
@@ -69,7 +72,7 @@ public final class Election implements Leadership {
 
         private volatile @Nullable Leading leading;
         private volatile boolean closed;
-        /** What the log says already. */
+        /** The last failure that was logged. */
         private volatile @Nullable String lastFailure;
 
         Candidate(LeaseTask body) {
@@ -101,7 +104,7 @@ public final class Election implements Leadership {
                 if (!closed) {
                     body.run(lease);
                 }
-            } catch (Throwable e) { // whatever it is, the client stands again
+            } catch (Throwable e) { // after any failure, the client rejoins the election
                 if (lease.isHeld() && !closed) {
                     log.error(
                             "the function of the leader at {} failed; the client gives up leadership, and joins the"
@@ -123,7 +126,7 @@ public final class Election implements Leadership {
             if (failure instanceof LeaseLostException lost) {
                 log.info("this client is no longer the leader at {}: {}", path, lost.explanation());
             } else if (failure != null
-                    && !(failure instanceof LockTimeoutException)) { // a day is the longest wait there is
+                    && !(failure instanceof LockTimeoutException)) { // every wait times out after a day
                 String why = String.valueOf(failure.getMessage());
                 if (!why.equals(lastFailure)) {
                     log.warn("this client can't join the election at {}, and keeps trying: {}", path, why);

@@ -13,16 +13,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The permits that the cluster has granted in the last period. They are counted in children of the element at the path. The cluster deletes each child
- * one period after it was put, so no clock but the cluster's matters. Every grant also puts the element itself, and only if nobody else has done that since
- * the children were counted.
+ * The permits that the cluster has granted in the last period, counted in children of the element at the path. The
+ * cluster deletes each child one period after it was put, so only the cluster's clock matters. Every grant also puts
+ * the parent element, on the condition that it has not changed since the children were counted.
  */
 record GrantedPermits(Namespace namespace, String path, int limit, Duration period) {
-    /** A child takes up to about one of so many parts of the limit, so that there are never many children. */
+    /** A child collects permits up to about {@code limit / CHILDREN}, which keeps the number of children small. */
     private static final int CHILDREN = 50;
 
     /**
-     * What was found.
+     * The result of counting the permits.
      *
      * @param free how many permits may be granted
      * @param version of the element, 0 if there is none
@@ -64,7 +64,7 @@ record GrantedPermits(Namespace namespace, String path, int limit, Duration peri
      * Grants permits.
      *
      * @param lease names the lease under which they are granted, if there is one
-     * @return false if others were granted some since the count
+     * @return false if other permits were granted since the count
      */
     boolean grant(int permits, Count count, Put lease) throws InterruptedException {
         Optional<ElementView> open = count.newest.filter(

@@ -5,8 +5,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map from paths. A change makes another map that shares all but a few nodes with this one. A look-up visits a node for each 5 bits
- * of the path's hash that it takes to tell it from the others: 3 or 4 of them for 100,000 paths (Bagwell's hash array mapped trie).
+ * An immutable map keyed by path (Bagwell's hash array mapped trie). A change returns a new map that shares all but a
+ * few nodes with this one. A lookup visits one node per 5 hash bits needed to distinguish the path: 3 or 4 nodes for
+ * 100,000 paths.
  *
  * @param <T> values
  */
@@ -18,14 +19,14 @@ final class PathMap<T> {
 
     /** A path with its value, and other paths of the same hash. */
     private record Leaf<T>(String path, T value, @Nullable Leaf<T> next) implements Node<T> {
-        /** The same chain without a path. */
+        /** Returns this chain without the given path. */
         @Nullable
         Leaf<T> without(String other) {
             return path.equals(other) ? next : new Leaf<>(path, value, next == null ? null : next.without(other));
         }
     }
 
-    /** Up to 32 nodes, by the next bits of the hash. Only those that are there take room. */
+    /** Up to 32 children, indexed by the next bits of the hash. Absent children use no memory. */
     private static final class Branch<T> implements Node<T> {
         private final int present;
         private final Node<T>[] nodes;
@@ -49,7 +50,7 @@ final class PathMap<T> {
             return (present & bit) == 0 ? null : nodes[index(bit)];
         }
 
-        /** The same with another node there, or none. */
+        /** Returns a copy with the child for this hash replaced, or removed if {@code node} is null. */
         Branch<T> with(int hash, int shift, @Nullable Node<T> node) {
             int bit = bit(hash, shift);
             int index = index(bit);
@@ -147,7 +148,7 @@ final class PathMap<T> {
         return leaf == null ? null : leaf.without(path);
     }
 
-    /** Gives all paths and values, in no order. */
+    /** Visits all paths and values in no particular order. */
     void forEach(BiConsumer<String, T> action) {
         forEach(root, action);
     }

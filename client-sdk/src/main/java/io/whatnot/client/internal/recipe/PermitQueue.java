@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Callers of a rate limiter who wait for permits, in the order in which they came, and whether a thread serves them. */
+/** The FIFO queue of callers that wait for a rate limiter's permits. Also tracks whether a thread serves the queue. */
 final class PermitQueue {
     private static final int CALLERS_MAX = 10_000;
 
@@ -19,17 +19,17 @@ final class PermitQueue {
      *
      * @param permits how many it wants
      * @param waits whether it waits for permits if there are none
-     * @param deadlineNanos until when
-     * @param granted completes when that is known
+     * @param deadlineNanos when it stops waiting
+     * @param granted completes with whether the permits were granted
      */
     record Caller(int permits, boolean waits, long deadlineNanos, CompletableFuture<Boolean> granted) {}
 
     private final ReentrantLock lock = new ReentrantLock();
-    /** Those for whom the cluster is not being asked at the moment. Guarded. */
+    /** The queued callers, excluding those whose permits are being requested from the cluster. Guarded by the lock. */
     private final Deque<Caller> callers = new ArrayDeque<>();
-    /** Whether there is a thread that serves them. Guarded. */
+    /** Whether a thread serves the queue. Guarded by the lock. */
     private boolean served;
-    /** Whether the first of them waits for permits that there are not. Guarded. */
+    /** Whether there are too few permits for the first caller. Guarded by the lock. */
     private boolean exhausted;
 
     /** Returns whether a thread has to be started. */
@@ -58,7 +58,7 @@ final class PermitQueue {
         }
     }
 
-    /** Returns false if it is not there: the cluster is being asked for its permits, or that is over. */
+    /** Returns false if the caller is not queued: its request to the cluster is in flight or has finished. */
     boolean remove(Caller caller) {
         lock.lock();
         try {
@@ -68,7 +68,7 @@ final class PermitQueue {
         }
     }
 
-    /** To be asked by the thread, which ends if nobody waits. */
+    /** Called by the serving thread. Returns false if the queue is empty; the thread must then end. */
     boolean isServed() {
         lock.lock();
         try {
@@ -80,7 +80,7 @@ final class PermitQueue {
         }
     }
 
-    /** The cluster is going to be asked for the permits of these. */
+    /** Removes and returns all callers, so that their permits can be requested from the cluster. */
     List<Caller> takeAll() {
         lock.lock();
         try {
@@ -92,7 +92,7 @@ final class PermitQueue {
         }
     }
 
-    /** Those for whom there are permits. Nobody overtakes a caller who waits. */
+    /** Selects the callers that the free permits cover. No caller overtakes a waiting caller. */
     static List<Caller> next(List<Caller> asking, long free) {
         List<Caller> next = new ArrayList<>();
         long left = free;
@@ -108,9 +108,9 @@ final class PermitQueue {
     }
 
     /**
-     * These go on waiting, before all who have come since, unless their time is over.
+     * Returns callers to the front of the queue, unless they have timed out.
      *
-     * @param noPermits whether there are no permits for the first of them; then those who don't want to wait are refused
+     * @param noPermits whether the first caller lacks permits; if so, callers that do not wait are refused
      * @return whether any of them waits
      */
     boolean putBack(List<Caller> asked, boolean noPermits, long nowNanos) {

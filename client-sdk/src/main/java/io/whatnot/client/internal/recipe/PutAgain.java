@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Puts an ephemeral element, and again whenever a watch tells that it is gone, or that something was missed. That covers sessions that ended,
- * elements that others deleted, and clusters that lost their memory.
+ * Puts an ephemeral element, and puts it again whenever a watch reports its deletion or missed events. This covers
+ * ended sessions, deletion by other clients, and a cluster that lost its state.
  */
 public final class PutAgain implements KeptElement {
     private static final long PAUSE_MILLIS = 1_000;
@@ -37,17 +37,17 @@ public final class PutAgain implements KeptElement {
     private final CompletableFuture<KeptElement> there = new CompletableFuture<>();
 
     private final ReentrantLock lock = new ReentrantLock();
-    // Guarded.
+    // Guarded by the lock.
     private WatchSubscription watch;
     private Value value;
-    /** Whether it is to be put once what is under way has ended. */
+    /** Whether another put is needed after the put in flight. */
     private boolean wanted;
 
     private boolean underWay;
     private boolean closed;
-    /** How many puts have failed since the last that did not. */
+    /** The number of consecutive failed puts. */
     private int failures;
-    /** When this client put it last. */
+    /** The revision of this client's last put. */
     private @Nullable Revision put;
 
     private PutAgain(Logger log, Namespace namespace, String path, Value value, Scheduler scheduler) {
@@ -107,7 +107,10 @@ public final class PutAgain implements KeptElement {
         }
     }
 
-    /** Keeps an element, and completes when it is there. If it can't be put the first time, the future fails and nothing is kept. */
+    /**
+     * Starts keeping an element. The future completes once the element exists. If the first put fails, the future fails
+     * and the element is not kept.
+     */
     public static CompletableFuture<KeptElement> start(
             Logger log, Namespace namespace, String path, Value value, Scheduler scheduler, Executor callbacks) {
         PutAgain kept = new PutAgain(log, namespace, path, value, scheduler);
@@ -131,7 +134,7 @@ public final class PutAgain implements KeptElement {
         put();
     }
 
-    /** One put at a time, so that the last value is the one that stays. */
+    /** Sends one put at a time, so that the latest value wins. */
     private void put() {
         Value next;
         lock.lock();
@@ -172,7 +175,7 @@ public final class PutAgain implements KeptElement {
                 put();
             }
         } else if (!there.completeExceptionally(failure)) {
-            if (failed == 1) { // in the session that has ended, most likely; the next try opens another
+            if (failed == 1) { // the session has probably ended; the retry opens a new one
                 put();
                 return;
             }

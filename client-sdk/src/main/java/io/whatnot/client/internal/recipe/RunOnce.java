@@ -11,7 +11,7 @@ import java.time.format.DateTimeParseException;
 import java.util.Objects;
 import java.util.Optional;
 
-/** A job that is run under a lease on its path, and leaves there for when it was run last. */
+/** Runs a job under a lease on its path, and stores the due time of the last run at that path. */
 public record RunOnce(Namespace namespace, AbsolutePath path) {
     public boolean run(Instant due, LeaseTask job) throws Exception {
         Objects.requireNonNull(due, "due must not be null");

@@ -31,22 +31,23 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * A limiter that serves the callers of its client together: one thread asks the cluster for the permits of all who wait.
+ * A rate limiter that batches a client's callers: one thread requests the permits for all of them.
  *
- * <p>As long as the limit leaves permits and clients don't meet, no lock is needed. Otherwise the client waits for the lease on the path, whose queue is fair, and
- * keeps it until its first caller has been served. Meanwhile the servers refuse the grants of all others, so they wait for the lease, too.
+ * <p>No lock is needed while permits are available and clients do not conflict. Otherwise the client waits in the fair
+ * queue for the lease on the path, and holds the lease until its first caller is served. Meanwhile the servers refuse
+ * grants to other clients, so those clients queue for the lease too.
  */
 public final class SharedRateLimiter implements RateLimiter {
     private static final long FOREVER_MILLIS = TimeUnit.DAYS.toMillis(36_500);
-    /** How long a caller who does not want to wait for permits waits for other clients that ask at the same time. */
+    /** How long a caller with a zero timeout waits for concurrent requests of other clients. */
     private static final long OTHERS_MILLIS_MAX = 1_000;
-    /** How long others wait for a client that dies when it is its turn. */
+    /** The ttl of the lease: how long other clients wait if its holder dies. */
     private static final Duration TURN = Duration.ofSeconds(3);
 
     private static final long PAUSE_MILLIS_MIN = 10;
     private static final long PAUSE_MILLIS_MAX = 1_000;
 
-    /** Why permits are not granted now that may be later. */
+    /** Errors after which a later attempt may still get the permits. */
     private static final Set<ErrorCode> ANOTHER_TURN = EnumSet.of(
             ErrorCode.LOCKED,
             ErrorCode.LOCK_TIMEOUT,
@@ -141,7 +142,7 @@ public final class SharedRateLimiter implements RateLimiter {
         Scheduler.Timer timer = scheduler.schedule(millis, () -> {
             if (callers.remove(caller)) {
                 caller.granted().complete(false);
-            } else { // the cluster is being asked for its permits at the moment
+            } else { // the request for this caller's permits is in flight
                 scheduler.schedule(OTHERS_MILLIS_MAX, () -> abandon(caller));
             }
         });
@@ -152,7 +153,7 @@ public final class SharedRateLimiter implements RateLimiter {
         return ClientFuture.of(caller.granted().thenApply(answer), callbacks, () -> abandon(caller), unused -> {});
     }
 
-    /** If the cluster is being asked for its permits at the moment, they are used up. */
+    /** Cancels a caller. If its request to the cluster is in flight, the permits are still consumed. */
     private void abandon(Caller caller) {
         callers.remove(caller);
         caller.granted().complete(false);
@@ -163,7 +164,7 @@ public final class SharedRateLimiter implements RateLimiter {
     private void start() {
         try {
             threads.execute(this::serveAll);
-        } catch (RuntimeException | Error e) { // for want of a thread, perhaps
+        } catch (RuntimeException | Error e) { // for example, no thread could be started
             do {
                 fail(callers.takeAll(), e);
             } while (callers.isServed());
@@ -176,7 +177,7 @@ public final class SharedRateLimiter implements RateLimiter {
                 if (!serve(Put.with())) {
                     serveInTurn();
                 }
-            } catch (Throwable e) { // whatever it is, callers are told, and later ones are served
+            } catch (Throwable e) { // fail the current callers, and keep serving later ones
                 fail(callers.takeAll(), e);
             }
         }
@@ -228,13 +229,13 @@ public final class SharedRateLimiter implements RateLimiter {
                 asking.removeIf(new HashSet<>(next)::contains);
             }
             return !callers.putBack(asking, next.isEmpty(), scheduler.nanoTime()) || granted;
-        } catch (Throwable e) { // whatever it is, callers are told, and later ones are served
+        } catch (Throwable e) { // fail the current callers, and keep serving later ones
             fail(asking, e);
             return true;
         }
     }
 
-    /** If not, others were faster, or it is the turn of another client. */
+    /** Returns false if another client was faster or holds the lease. */
     private boolean isGranted(List<Caller> next, Count count, Put how) throws InterruptedException {
         try {
             return permits.grant(next.stream().mapToInt(Caller::permits).sum(), count, how);
@@ -246,7 +247,7 @@ public final class SharedRateLimiter implements RateLimiter {
         }
     }
 
-    /** Each gets an exception with a stack of its own. */
+    /** Fails the callers, each with its own exception and stack trace. */
     private static void fail(List<Caller> callers, Throwable why) {
         for (Caller caller : callers) {
             caller.granted()

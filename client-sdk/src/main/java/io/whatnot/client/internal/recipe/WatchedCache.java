@@ -32,7 +32,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** A cache that one watch keeps up to date. Only calls of the watch change it; readers take what was published last. */
+/** A cache that one watch keeps up to date. Only watch callbacks change it; readers see the last published contents. */
 public final class WatchedCache<V> implements SubtreeCache<V> {
     private final Logger log;
     private final AbsolutePath root;
@@ -45,7 +45,7 @@ public final class WatchedCache<V> implements SubtreeCache<V> {
     private volatile @Nullable WhatnotException ended;
     private volatile boolean closed;
 
-    /** For threads that wait until something of the above changes. */
+    /** Used by threads that wait for a change of the fields above. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Condition moved = lock.newCondition();
@@ -88,7 +88,7 @@ public final class WatchedCache<V> implements SubtreeCache<V> {
         if (element != null) {
             return element.value();
         }
-        AbsolutePath parsed = AbsolutePath.parse(path); // a path that can never be there is a mistake
+        AbsolutePath parsed = AbsolutePath.parse(path); // reject a path that the cache can never contain
         if (!parsed.startsWith(root) || parsed.equals(root)) {
             throw new IllegalArgumentException(path + " is not below " + root + ", so this cache does not contain it");
         }
@@ -135,7 +135,7 @@ public final class WatchedCache<V> implements SubtreeCache<V> {
 
     // ---- following
 
-    /** Told by the watch, one call at a time. */
+    /** Receives the watch's callbacks, one at a time. */
     private final class Follower implements ClosableListener {
         @Override
         public void initialState(Revision at, List<ElementView> elements) {
@@ -147,7 +147,9 @@ public final class WatchedCache<V> implements SubtreeCache<V> {
             follow(() -> apply(at, events));
         }
 
-        /** A cache that has missed a change, for want of memory perhaps, must not answer as if it had not. */
+        /**
+         * Ends the cache if a change fails, for example when out of memory, so that it does not serve wrong contents.
+         */
         private void follow(Runnable step) {
             try {
                 step.run();
@@ -206,7 +208,7 @@ public final class WatchedCache<V> implements SubtreeCache<V> {
         }
     }
 
-    /** An element with its value parsed, unless the cache has it already; null if it has no value. */
+    /** Parses an element's value, or reuses the cached entry if it is unchanged. Returns null if there is no value. */
     private @Nullable Cached<V> cached(AbsolutePath path, long version, Value value, CacheContents<V> present) {
         if (value.equals(Value.NONE)) {
             return null;
@@ -219,7 +221,7 @@ public final class WatchedCache<V> implements SubtreeCache<V> {
         try {
             V parsed = Objects.requireNonNull(parser.parse(value), "the parser returned null");
             return new Cached<>(Optional.of(parsed), digest, null);
-        } catch (Throwable e) { // whatever it is, the cache goes on
+        } catch (Throwable e) { // no parser failure may stop the cache
             Optional<V> kept = before == null ? Optional.empty() : before.value();
             log.warn(
                     "the value at {} can't be parsed; the cache {}",
@@ -231,9 +233,9 @@ public final class WatchedCache<V> implements SubtreeCache<V> {
     }
 
     /**
-     * Shows readers something new.
+     * Publishes new contents to readers.
      *
-     * @param paths where it may differ from before; null for anywhere
+     * @param paths the paths that may have changed; null for all paths
      */
     private void publish(CacheContents<V> next, @Nullable Set<String> paths) {
         contents = next;

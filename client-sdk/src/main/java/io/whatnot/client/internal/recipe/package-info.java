@@ -1,4 +1,4 @@
-/** What is built on the rest of the library, as users could build it: caches, leadership, elements that are kept, and the like. */
+/** Recipes that users could also build on the library themselves, such as caches, leader election and kept elements. */
 @NullMarked
 package io.whatnot.client.internal.recipe;
 

@@ -16,33 +16,33 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A session as its client knows it. Guarded. */
+/** The client-side state of a session. Guarded by the client lock. */
 public final class ClientSession {
-    /** How many ends one request tells the cluster that this client knows of. */
+    /** The maximum number of wait and lease endings that one request acknowledges. */
     private static final int ENDS_TOLD_MAX = 64;
 
     public final Secret secret;
-    /** 0 until it is open. */
+    /** The session id; 0 until the session is open. */
     public long id;
     /** The epoch in which it was opened, or last reclaimed. */
     public long epoch;
-    /** While it is being reclaimed in a new epoch: nothing else goes out. */
+    /** The reclaim in progress in a new epoch, or null. The session sends no other commands during a reclaim. */
     public @Nullable Reclaiming reclaiming;
-    /** The cluster time it ends at, as far as was heard. May be read without guard. */
+    /** The last known expiry, in cluster time. May be read without the lock. */
     volatile Deadline deadline = Deadline.NONE;
-    /** Whether it is of no use any more: it ended, or can't be proven not to have. */
+    /** Whether the session is unusable: it has ended, or the client can't prove that it is alive. */
     public boolean over;
 
-    /** Numbers of requests without an answer. */
+    /** The sequence numbers of unanswered requests. */
     public final TreeSet<Long> unanswered = new TreeSet<>();
-    /** Ends of waits and leases that the cluster keeps until it hears that this client knows. */
+    /** Endings of waits and leases, which the cluster keeps until this client acknowledges them. */
     public final Set<Long> ends = new LinkedHashSet<>();
 
     public final Map<Long, LeaseTicket> tickets = new HashMap<>();
     public final Map<Long, ClientLease> leases = new HashMap<>();
     int heartbeatsUnderWay;
 
-    /** Requests that are being withdrawn, and whose. */
+    /** Requests that are being withdrawn, with their owners. */
     private final List<Withdrawal> withdrawals = new ArrayList<>();
 
     private record Withdrawal(String owner, long sequence) {}
@@ -53,24 +53,24 @@ public final class ClientSession {
         this.secret = secret;
     }
 
-    /** Whether what is said of it in that epoch counts: not before it was reclaimed there, nor after. */
+    /** Whether answers from the epoch apply: it is the session's current epoch, and no reclaim is in progress. */
     public boolean isOf(long epoch) {
         return reclaiming == null && epoch == this.epoch;
     }
 
-    /** An owner has given up a request, and the cluster is being told. */
+    /** Records that the cancellation of an owner's request is pending. */
     public void withdrawing(String owner, long sequence) {
         withdrawals.add(new Withdrawal(owner, sequence));
     }
 
-    /** The cluster knows that it was given up. */
+    /** Records that the cancellation has finished. */
     public void withdrawn(String owner, long sequence) {
         withdrawals.remove(new Withdrawal(owner, sequence));
     }
 
     /**
-     * Whether a request for a lease has to wait until the cluster knows that an earlier one of its owner was given up. Else it might get there first, and
-     * be refused because its owner waits already.
+     * Whether a lease request must wait until its owner's earlier request is cancelled. Otherwise it could overtake the
+     * cancellation, and be refused because the owner is already waiting.
      */
     public boolean mustFollowWithdrawal(PendingCall call) {
         return !withdrawals.isEmpty()
@@ -79,23 +79,23 @@ public final class ClientSession {
                         .anyMatch(each -> each.sequence < call.sequence && each.owner.equals(call.owner));
     }
 
-    /** A number for a request, which from now on waits for an answer. */
+    /** Allocates a sequence number and records it as unanswered. */
     long nextSequence() {
         unanswered.add(++lastSequence);
         return lastSequence;
     }
 
-    /** The lowest number without an answer. */
+    /** Returns the lowest unanswered sequence number. */
     public long mark() {
         return unanswered.isEmpty() ? lastSequence + 1 : unanswered.first();
     }
 
-    /** How many answers the cluster keeps, as this client has not acknowledged them: those after the lowest number without one. */
+    /** Returns how many unacknowledged answers the cluster keeps: those after the lowest unanswered sequence number. */
     public long answersKept() {
         return lastSequence + 1 - mark() - unanswered.size();
     }
 
-    /** Some ends for a call to tell. */
+    /** Selects the wait and lease endings that the call acknowledges. */
     public List<Long> endsToTell(PendingCall call) {
         List<Long> told = new ArrayList<>();
         for (Iterator<Long> it = ends.iterator(); it.hasNext() && told.size() < ENDS_TOLD_MAX; ) {
@@ -105,7 +105,7 @@ public final class ClientSession {
         return told;
     }
 
-    /** A call has its answer, so whatever it told is known. */
+    /** Records that a call was answered, which means that the cluster has received its acknowledgements. */
     public void answered(PendingCall call) {
         unanswered.remove(call.sequence);
         call.endsTold.forEach(ends::remove);

@@ -8,19 +8,19 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 
 /**
- * The clock that leases are believed in by: the monotonic one, and what the wall clock has jumped ahead of it.
+ * The clock for lease validity: the monotonic clock plus all forward jumps of the wall clock.
  *
- * <p>A monotonic clock may stand still while its machine is suspended, though cluster time goes on and ends what this
- * client believes to hold. The wall clock does not tell what time it is, for anybody may set it; but when between two
- * looks it has moved by more than a second more than the monotonic clock, that may have been a suspension, and counts as
- * time that has passed. So an operator who sets the clock on by a minute costs leases of less, and nobody is ever believed
- * to hold what has ended meanwhile. A clock that is set back counts nothing: then time has passed or not, as ever.
+ * <p>A monotonic clock may stop while the machine is suspended, but cluster time continues and expires this client's
+ * leases. The wall clock can be set to any value, so it serves only to detect suspensions. If it gains more than a
+ * second on the monotonic clock between two readings, the gain counts as elapsed time. Setting the clock forward by a
+ * minute therefore loses leases with less than a minute left. In return, the client never reports a lease as held that
+ * expired during the suspension. Backward jumps are ignored.
  */
 final class LeaseClock {
-    /** Clocks that are disciplined step by less; and nothing is known of suspensions that are shorter. */
+    /** Clock synchronization makes smaller steps than this. Shorter suspensions are not detected. */
     static final long JUMP_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
-    /** Two clocks that were read further apart than that tell nothing of each other. */
+    /** Readings of the two clocks that are further apart than this can't be compared. */
     private static final long READING_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
 
     private record Look(long aheadNanos, long skippedNanos) {}
@@ -31,9 +31,9 @@ final class LeaseClock {
     private final AtomicReference<Look> last;
 
     /**
-     * A clock that has just been looked at.
+     * Creates the clock and takes the first reading.
      *
-     * @param onJump told by how many nanoseconds the wall clock has jumped, by whoever looks; must not block
+     * @param onJump receives each wall clock jump in nanoseconds, on the thread that detects it; must not block
      */
     LeaseClock(Scheduler scheduler, InstantSource wallClock, LongConsumer onJump) {
         this.scheduler = scheduler;
@@ -42,14 +42,14 @@ final class LeaseClock {
         this.last = new AtomicReference<>(new Look(wallNanos() - scheduler.nanoTime(), 0));
     }
 
-    /** Looks at both clocks; only differences of what it returns mean anything. It never goes back. */
+    /** Reads both clocks. The result never decreases, and only differences between results are meaningful. */
     long nanoTime() {
         while (true) {
             Look before = Objects.requireNonNull(last.get());
             long monotonic = scheduler.nanoTime();
             long ahead = wallNanos() - monotonic;
             if (scheduler.nanoTime() - monotonic > READING_NANOS_MAX) {
-                continue; // this thread was held up in between
+                continue; // this thread was paused between the readings
             }
             long jump = ahead - before.aheadNanos;
             long skipped = before.skippedNanos + (jump > JUMP_NANOS_MIN ? jump : 0);

@@ -25,11 +25,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says, in a new epoch, what a session holds, part by part, until it is answered or the session's time is up. Until then
- * the session and its leases have the bounds that they had in the epoch before. Guarded.
+ * Reclaims a session's leases in a new epoch, in parts, until the cluster answers or the session expires. Until then,
+ * the session and its leases keep their time bounds from the previous epoch. Guarded by the client lock.
  */
 public final class Reclaiming implements Handler {
-    /** The most leases of a part, and about the most bytes. */
+    /** The maximum number of leases per part. The byte limit below is approximate. */
     private static final int LEASES_MAX = 500;
 
     private static final int BYTES_MAX = 256 << 10;
@@ -47,7 +47,7 @@ public final class Reclaiming implements Handler {
     private @Nullable PendingCall call;
 
     /**
-     * Nothing is sent yet.
+     * Prepares the parts without sending them.
      *
      * @param outstanding requests for leases that have no final answer
      */
@@ -109,7 +109,7 @@ public final class Reclaiming implements Handler {
         keeper.sender().submit(call, deferred);
     }
 
-    /** Sends nothing more. */
+    /** Stops sending. */
     void stop() {
         if (call != null) {
             keeper.sender().drop(call);
@@ -139,7 +139,7 @@ public final class Reclaiming implements Handler {
     private void reclaimed(Result.ReclaimedLease answer, DeferredActions deferred) {
         ClientLease lease = session.leases.get(answer.sequence());
         if (lease == null) {
-            return; // released, or lost, while this was under way
+            return; // the lease was released or lost during the reclaim
         }
         if (answer.held()) {
             lease.reclaimed(answer.deadlineMillis(), epoch);
@@ -166,7 +166,7 @@ public final class Reclaiming implements Handler {
         keeper.attached(session, deferred);
     }
 
-    /** It is too late: all that has not been lost before now is. */
+    /** Abandons the reclaim, and reports all remaining leases as lost. */
     void failed(DeferredActions deferred) {
         stop();
         session.reclaiming = null;

@@ -28,12 +28,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Commands and reads as futures of their results. */
+/** Sends commands and reads, and returns futures of their results. */
 public final class Requests {
     private final SessionKeeper keeper;
     /** What threads hold through {@link LeaseLock}s. */
     public final Map<LeaseLock.Held, Deque<LeaseContext>> locks = new ConcurrentHashMap<>();
-    /** What this client has acquired through {@link PoolSemaphore}s, by namespace and path; nothing where there is none. */
+    /** Permits acquired through {@link PoolSemaphore}s, by namespace and path. Empty entries are removed. */
     public final ConcurrentMap<String, Permits> permits = new ConcurrentHashMap<>();
 
     /** The newest revision this client has seen or made. */
@@ -52,7 +52,7 @@ public final class Requests {
         return seen.get();
     }
 
-    /** The same future for users: see {@link ClientFuture}. */
+    /** Wraps a future for the user; see {@link ClientFuture}. */
     public <T> CompletableFuture<T> forUser(CompletableFuture<T> future) {
         return ClientFuture.of(future, keeper.callbacks());
     }
@@ -63,7 +63,7 @@ public final class Requests {
         return waiter.result;
     }
 
-    /** A command that names a lease: in the session of that lease, or refused as the servers would. */
+    /** Sends a command in the lease's session. If that is not the current session, refuses it as a server would. */
     public <R extends Result> CompletableFuture<R> commandUnder(
             LeaseId lease, String owner, Command command, Class<R> type) {
         Waiter<R> waiter = new Waiter<>(type);

@@ -45,15 +45,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The client's session: opened when it is first needed, kept alive by a heartbeat at a third of its ttl, and given up by
- * this client's own clock before the cluster may have ended it. A session that was given up never gets a heartbeat
- * again, only an order to close; the next command opens another.
+ * Manages the client's session. Opens it on first use, and sends a heartbeat every third of its ttl. Without
+ * confirmation, the client abandons the session by its own clock, before the cluster can have expired it. An abandoned
+ * session gets no more heartbeats, only a close command. The next command opens a new session.
  */
 public final class SessionKeeper {
-    /** How often the clocks are looked at, whoever asks or not. */
+    /** How often the clocks are checked for jumps, even when no caller reads them. */
     private static final long LOOK_MILLIS = 500;
 
-    /** A short wait does not become long when the cluster can't be reached. */
+    /** A small margin, so that a short wait stays short when the cluster is unreachable. */
     private static final long SHORT_WAIT_MARGIN_MILLIS = 500;
 
     private final Logger log;
@@ -66,17 +66,17 @@ public final class SessionKeeper {
     private final Executor callbacks;
     private final RandomGenerator random;
     private final RestartableTimer nextHeartbeat;
-    /** Runs when the session can't be proven any more to be alive. */
+    /** Fires when the client can no longer prove that the session is alive. */
     private final RestartableTimer expiry;
 
     private final RestartableTimer nextLookAtClocks;
-    /** What the three timers are for. */
+    /** The current session, to which the three timers apply. */
     private @Nullable ClientSession current;
-    /** The newest epoch that the application was told of, or in which it had its first session; -1 before. */
+    /** The newest epoch reported to the application, or the epoch of its first session; initially -1. */
     private long knownEpoch = -1;
-    /** Whether the client is being closed, so that its session ends as it should. */
+    /** Whether the client is closing, in which case the end of the session is expected. */
     private boolean closed;
-    /** Given up, and to be closed. */
+    /** Abandoned sessions that must still be closed. */
     private final List<ClientSession> closing = new ArrayList<>();
 
     public SessionKeeper(
@@ -115,12 +115,12 @@ public final class SessionKeeper {
         return bound;
     }
 
-    /** When a request that is made now is to have its answer. */
+    /** Returns the deadline for a request that is made now. */
     public long requestDeadline() {
         return scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(options.requestMillis());
     }
 
-    /** How much longer than it asked for a request waits for the cluster's word when no node can be reached. */
+    /** Returns how long a request waits for an answer beyond its wait timeout when no node is reachable. */
     public long waitMarginMillis(long waitMillis) {
         boolean isShort = waitMillis > 0 && waitMillis < options.requestMillis();
         return isShort ? SHORT_WAIT_MARGIN_MILLIS : options.requestMillis();
@@ -130,7 +130,7 @@ public final class SessionKeeper {
         return scheduler.nanoTime();
     }
 
-    /** What all that {@link #bound} tells is to be compared with. Needs no guard. */
+    /** Returns the lease clock's time, for comparison with the results of {@link #bound}. Needs no lock. */
     public long leaseNanos() {
         return leaseClock.nanoTime();
     }
@@ -164,13 +164,13 @@ public final class SessionKeeper {
 
     // ---- commands
 
-    /** The session that commands go into: opened if there is none. */
+    /** Returns the current session, and opens one if there is none. */
     ClientSession session(DeferredActions deferred) {
         ClientSession session = current;
         if (session == null) {
             session = new ClientSession(new Secret(random.nextLong(), random.nextLong()));
             if (closed) {
-                return session; // It is never opened: what is asked in it fails when the client is closed.
+                return session; // This session is never opened: its calls fail when the client closes.
             }
             current = session;
             open(session, deferred);
@@ -178,13 +178,13 @@ public final class SessionKeeper {
         return session;
     }
 
-    /** Sends a command in the present session; should that turn out to have ended before, in the next one. */
+    /** Sends a command in the current session, or in the next if the session ends before the command is applied. */
     public PendingCall send(
             String owner, Command command, long deadlineNanos, Handler handler, DeferredActions deferred) {
         return send(session(deferred), owner, command, false, deadlineNanos, handler, deferred);
     }
 
-    /** Sends a command that makes sense in that session alone. */
+    /** Sends a command that is valid only in the given session. */
     public PendingCall sendIn(
             ClientSession session,
             String owner,
@@ -209,7 +209,7 @@ public final class SessionKeeper {
         return call;
     }
 
-    // ---- its life
+    // ---- opening the session
 
     private void open(ClientSession session, DeferredActions deferred) {
         Command open = new SessionCommand.Open(session.secret, options.sessionTtlMillis(), options.name());
@@ -219,7 +219,7 @@ public final class SessionKeeper {
                     public void answered(Answered answer, DeferredActions deferred) {
                         if (answer.result() instanceof Refused refused) {
                             cannotOpen(session, Errors.of(refused), deferred);
-                        } else if (session.id == 0) { // nothing that could be used came of it
+                        } else if (session.id == 0) { // the answer gave no usable session
                             String why = "could not open a session: the node gave an unexpected answer";
                             cannotOpen(
                                     session,
@@ -245,14 +245,14 @@ public final class SessionKeeper {
                 (why.outcome() == Outcome.NOT_APPLIED ? "" : "could not open a session: ") + why.explanation();
         for (PendingCall call : sender.callsOf(session)) {
             sender.drop(call);
-            // Whatever became of the opening, nothing was sent in the session. Each caller gets an exception with its
-            // own stack.
+            // No command was sent in this session, whatever the outcome of the open call. Each caller gets its own
+            // exception and stack trace.
             call.handler.failed(
                     new WhatnotException(why.code(), Outcome.NOT_APPLIED, explanation, why.detail()), deferred);
         }
     }
 
-    /** The answer to {@link #open} has come: commands can go out. One that proves no time is of no use. */
+    /** Handles the answer to {@link #open} and sends queued commands. Ignores the answer if no time bound is known. */
     public void opened(
             Result.Opened opened,
             long epoch,
@@ -270,7 +270,7 @@ public final class SessionKeeper {
         session.id = opened.session();
         session.epoch = Revision.epochOf(opened.session());
         session.deadline = new Deadline(opened.deadlineMillis(), session.epoch);
-        if (knownEpoch >= 0 && session.epoch > knownEpoch) { // the session before ended while there was no cluster
+        if (knownEpoch >= 0 && session.epoch > knownEpoch) { // the last session ended during the outage
             Recovered recovered = new Recovered(session.epoch, List.of(), List.of());
             deferred.add(() -> tellRecovered(recovered));
         }
@@ -286,7 +286,9 @@ public final class SessionKeeper {
 
     // ---- new epochs
 
-    /** Some node is in that epoch: if that is new, what the session holds is to be reclaimed before all else. */
+    /**
+     * Handles an epoch that a node reports. In a new epoch, the session reclaims its leases before any other command.
+     */
     public void epochSeen(long epoch, DeferredActions deferred) {
         ClientSession session = current;
         if (session == null || session.id == 0 || session.over) {
@@ -307,13 +309,13 @@ public final class SessionKeeper {
                 outstanding.add(cancel.request());
             }
         }
-        knownEpoch = epoch; // it tells, whatever comes of it
+        knownEpoch = epoch; // the reclaim notifies the application, whatever its outcome
         Reclaiming reclaiming = new Reclaiming(this, session, epoch, outstanding);
         session.reclaiming = reclaiming;
         reclaiming.send(deferred);
     }
 
-    /** What the session held is not to be had back. */
+    /** Ends a session whose leases could not be reclaimed. */
     void notReclaimed(ClientSession session, Refused why, DeferredActions deferred) {
         log.warn("session {} could not be reclaimed, and its leases are lost: {}", session.id, why.message());
         end(session, LossReason.MEMORY_LOST, ErrorCode.SESSION_EXPIRED, why.message(), deferred);
@@ -323,7 +325,7 @@ public final class SessionKeeper {
         callbacks.execute(() -> {
             try {
                 options.onRecovered().accept(recovered);
-            } catch (Throwable e) { // whatever it is, the client goes on
+            } catch (Throwable e) { // no listener failure may stop the client
                 log.error("the listener for recoveries failed", e);
             }
         });
@@ -333,7 +335,7 @@ public final class SessionKeeper {
         callbacks.execute(() -> {
             try {
                 options.onSessionLost().accept(reason);
-            } catch (Throwable e) { // whatever it is, the client goes on
+            } catch (Throwable e) { // no listener failure may stop the client
                 log.error("the listener for lost sessions failed", e);
             }
         });
@@ -347,7 +349,10 @@ public final class SessionKeeper {
         return options.name();
     }
 
-    /** What keeps the session from being confirmed, for people; null if it was within two thirds of its ttl. Opens one if there is none. */
+    /**
+     * Describes why the session is unconfirmed, or returns null if it was confirmed within two thirds of its ttl. Opens
+     * a session if there is none.
+     */
     public @Nullable String problem(DeferredActions deferred) {
         if (closed) {
             return ClientManager.CLOSED;
@@ -397,7 +402,7 @@ public final class SessionKeeper {
                 deferred);
     }
 
-    /** Gives the session up when it can't be proven any more to be alive. */
+    /** Abandons the session once the client can no longer prove that it is alive. */
     private void watchBound(DeferredActions deferred) {
         ClientSession session = current;
         if (session == null) {
@@ -418,13 +423,13 @@ public final class SessionKeeper {
         }
     }
 
-    /** Whoever reads the clock finds out whether it has jumped. */
+    /** Reads the lease clock, because each reading checks for a jump. */
     private void lookAtClocks(DeferredActions deferred) {
         nextLookAtClocks.start(LOOK_MILLIS);
         leaseNanos();
     }
 
-    /** The machine may have been suspended. Told by any thread, with the guard or without. */
+    /** Handles a possible suspension of the machine. Called on any thread, with or without the lock. */
     private void clockJumped(long nanos) {
         log.warn(
                 "the wall clock has jumped by {}: was this machine suspended, or its clock set?",
@@ -432,7 +437,7 @@ public final class SessionKeeper {
         scheduler.schedule(0, () -> lock.run(this::checkEverything));
     }
 
-    /** Whatever can't be proven any more is told lost, and for what can the session asks for a new proof at once. */
+    /** Marks the session and leases as lost if they may have expired. A surviving session sends a heartbeat at once. */
     private void checkEverything(DeferredActions deferred) {
         ClientSession session = current;
         if (session == null || session.id == 0) {
@@ -440,13 +445,13 @@ public final class SessionKeeper {
         }
         giveUpIfUnproven(session, deferred);
         List.copyOf(session.leases.values()).forEach(lease -> lease.loseIfUnproven(deferred));
-        // One that was sent before the jump proves little, but more than one besides is too many.
+        // A heartbeat sent before the jump proves little, so allow a second one in flight, but no more.
         if (!session.over && session.heartbeatsUnderWay < 2) {
             sendHeartbeat(session, deferred);
         }
     }
 
-    /** The moment before which the session has surely not ended, as far as is known. Needs no guard. */
+    /** Returns the time before which the session can't have expired, based on the answers so far. Needs no lock. */
     public long aliveUntilNanos(ClientSession session) {
         return bound.notReachedBefore(session.deadline);
     }
@@ -462,7 +467,7 @@ public final class SessionKeeper {
         }
     }
 
-    /** From now on the session is of no use: whoever holds, waits or asks in it is told. */
+    /** Marks the session as ended, and notifies its leases, queued requests and pending calls. */
     private void end(ClientSession session, LossReason reason, ErrorCode code, String why, DeferredActions deferred) {
         if (session.reclaiming != null) {
             session.reclaiming.failed(deferred);
@@ -488,7 +493,7 @@ public final class SessionKeeper {
         }
     }
 
-    /** What surely was not carried out is asked again in the next session, what may have been fails. */
+    /** Resends calls that were certainly not applied in the next session, unless they are bound. Fails the others. */
     private void settleCalls(ClientSession session, ErrorCode code, String why, DeferredActions deferred) {
         for (PendingCall call : sender.callsOf(session)) {
             sender.drop(call);
@@ -513,10 +518,10 @@ public final class SessionKeeper {
         sender.sendWaiting(deferred);
     }
 
-    /** Something was pushed. */
+    /** Handles a result that a node pushed. */
     public void pushed(V1.Push push, long epoch, DeferredActions deferred) {
         ClientSession session = current;
-        // What a node says that is still in an earlier epoch may be forgotten.
+        // Ignore pushes from a node in an earlier epoch: the cluster may have lost that state.
         if (session == null || session.id != push.getSession() || epoch < session.epoch) {
             return;
         }
@@ -545,7 +550,7 @@ public final class SessionKeeper {
         }
     }
 
-    /** Has a session closed that is not used any more, however long that takes. */
+    /** Closes an abandoned session, retrying without a deadline. */
     private void close(ClientSession session, DeferredActions deferred) {
         if (session.id == 0) {
             return;
@@ -570,7 +575,7 @@ public final class SessionKeeper {
                 deferred);
     }
 
-    /** Closes the session in good order; tells when that is known. */
+    /** Closes the session gracefully. Runs {@code done} when the close command is answered or fails. */
     public void close(Runnable done, long deadlineNanos, DeferredActions deferred) {
         closed = true;
         ClientSession session = current;

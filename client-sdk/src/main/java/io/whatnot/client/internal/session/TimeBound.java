@@ -6,35 +6,35 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Knows, by this client's monotonic clock, before when a cluster time can't have been reached.
+ * Computes the earliest time, on this client's monotonic clock, at which the cluster can reach a given cluster time.
  *
- * <p>An answer that proves leadership bears a cluster time c that was not over yet when the request was received; so if
- * the request was sent at s, cluster time D is not reached before s + (D - c), and with clocks whose rates differ by at
- * most the drift, not before s + (D - c)(1 - drift) by this clock. Every such pair holds for every D; the best is the one
- * with the greatest s - c(1 - drift).
+ * <p>An answer that proves leadership carries a cluster time c that had not passed when the request was received. If
+ * the request was sent at s, cluster time D is not reached before s + (D - c). If clock rates differ by at most the
+ * drift, the bound on this clock is s + (D - c)(1 - drift). Every pair (s, c) gives a valid bound for every D. The best
+ * pair has the greatest s - c(1 - drift).
  *
- * <p>Each epoch has pairs of its own, for in each the cluster time may begin anew: a deadline of an epoch that is over
- * keeps the last bound it had there.
+ * <p>Each epoch has its own pairs, because cluster time may restart in a new epoch. A deadline from a past epoch keeps
+ * the last bound that it had in that epoch.
  */
 public final class TimeBound {
-    /** Epochs are as rare as losses of all memory; what is older than so many of them is surely over. */
+    /** How many epochs are kept. Epochs are as rare as a total loss of state, so older deadlines have passed. */
     private static final int EPOCHS_MAX = 4;
 
     /**
-     * When something ends, by the clock of the cluster.
+     * A deadline in cluster time.
      *
      * @param millis the cluster time
-     * @param epoch the epoch whose it is
+     * @param epoch the epoch to which that time belongs
      */
     public record Deadline(long millis, long epoch) {
-        /** Never by itself. */
+        /** No deadline. */
         public static final Deadline NONE = new Deadline(0, 0);
 
         public boolean isNone() {
             return millis == 0;
         }
 
-        /** A deadline only moves on, but in a new epoch it is what it is there. */
+        /** Returns the later deadline. A deadline from a newer epoch always wins, even if its time is smaller. */
         public Deadline orLater(long newMillis, long newEpoch) {
             boolean later = newEpoch > epoch || (newEpoch == epoch && newMillis > millis);
             return later ? new Deadline(newMillis, newEpoch) : this;
@@ -51,12 +51,12 @@ public final class TimeBound {
         this.drift = drift;
     }
 
-    /** Takes in a pair; cluster time 0 proves nothing. Guarded. */
+    /** Records a pair. Ignores cluster time 0, which proves nothing. Requires the client lock. */
     public void note(long sentNanos, long timeMillis, long revision) {
         if (timeMillis == 0) {
             return;
         }
-        // The cluster counts whole milliseconds: when it says c it may be on the point of saying c + 1.
+        // The cluster counts whole milliseconds, so a reported time c may be almost c + 1.
         Pair pair = new Pair(sentNanos, timeMillis + 1, Revision.epochOf(revision));
         Pair newest = best.isEmpty() ? null : best.get(0);
         if (newest == null || pair.epoch > newest.epoch) {
@@ -71,16 +71,16 @@ public final class TimeBound {
         }
     }
 
-    /** Whether any pair is known. Guarded. */
+    /** Whether any pair is known. Requires the client lock. */
     boolean isKnown() {
         return !best.isEmpty();
     }
 
     /**
-     * The moment before which a deadline is surely not reached. May be asked by any thread, once a pair is known.
+     * Returns the earliest time at which the deadline can be reached. Any thread may call this once a pair is known.
      *
-     * <p>Where its epoch has no pair yet an earlier one's serves, for a new epoch can only have set the clock back. A
-     * later one's would not.
+     * <p>If the deadline's epoch has no pair yet, an earlier epoch's pair is used. That is safe because a new epoch can
+     * only set the clock back. A later epoch's pair would not be safe.
      */
     public long notReachedBefore(Deadline deadline) {
         List<Pair> pairs = best;
@@ -95,7 +95,7 @@ public final class TimeBound {
         return pairs.get(pairs.size() - 1).sentNanos; // nothing is proven
     }
 
-    /** That much cluster time, in nanoseconds of this clock at its slowest. */
+    /** Converts a cluster duration to local nanoseconds, assuming that the local clock runs at its slowest. */
     private long slowed(long millis) {
         long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
         return nanos - (long) Math.ceil(nanos * drift);

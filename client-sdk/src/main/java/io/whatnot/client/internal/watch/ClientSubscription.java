@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A watch that goes on over reconnects. Whole revisions are handed to its own serial executor, and credit for more is
- * given when the listener has dealt with them: a slow listener slows the node down, for this watch alone.
+ * A watch that survives reconnects. It passes whole revisions to its own serial executor, and gives the node more
+ * credit after the listener has processed them. A slow listener therefore slows only its own watch.
  */
 final class ClientSubscription implements WatchSubscription {
     /** How many bytes may be on their way to the listener. */
@@ -41,39 +41,39 @@ final class ClientSubscription implements WatchSubscription {
     private final CompletableFuture<Revision> started = new CompletableFuture<>();
     private volatile long delivered;
     private volatile boolean closed;
-    /** Bytes that the listener has dealt with, and that are not reported yet. Only calls of the listener use it. */
+    /** Bytes that the listener has processed and that are not yet reported. Used only on the listener's executor. */
     private long dealtWith;
 
-    // Guarded.
+    // Guarded by the client lock.
     @Nullable
     WatchConnection connection;
-    /** Its number on its connection. */
+    /** The watch's id on its connection. */
     long id;
-    /** Everything up to this revision has been handed to the executor; 0 before anything was heard. */
+    /** All events up to this revision have been passed to the executor; 0 if no revision is known yet. */
     long cursor;
-    /** Whether the node where it is has said that it has taken the watch in. What a node said before is not about it. */
+    /** Whether the current node has confirmed the start. Its earlier progress messages do not apply to this watch. */
     private boolean taken;
     /** Whether the initial state is still to come. */
     boolean wantsState;
-    /** Whether that is because some events are lost: those after this revision. */
+    /** Whether the state is needed because the events after {@link #lostAfter} are lost. */
     boolean resyncing;
-    /** Nodes that no longer remember what comes after the cursor. */
+    /** Nodes that no longer have the events after the cursor. */
     final Set<String> forgetful = new HashSet<>();
 
     private long lostAfter;
-    /** Whether a node has said where it starts. That may be revision 0, in a new cluster. */
+    /** Whether a node has reported the start revision, which may be 0 in a new cluster. */
     private boolean hasStart;
 
     private List<ElementView> state = new ArrayList<>();
     private List<WatchEvent> revision = new ArrayList<>();
     private long bytes;
-    /** What may be given once that much was dealt with; below 0 after a revision that was larger than all credit. */
+    /** Credit owed to the node for processed bytes; negative after a revision that was larger than the whole credit. */
     private long creditOwed;
-    /** Bytes that were handed to the executor, and that the listener has not dealt with. */
+    /** Bytes that were passed to the executor and that the listener has not yet processed. */
     private long outstanding;
 
     /**
-     * A watch that is nowhere yet.
+     * Creates a watch that is not yet assigned to a node.
      *
      * @param callbacks where futures are completed
      * @param calls where the listener is called, one call at a time
@@ -96,13 +96,13 @@ final class ClientSubscription implements WatchSubscription {
     }
 
     /**
-     * What starts it, or starts it again, at some node. What was heard in part is forgotten.
+     * Returns the message that starts or restarts the watch on a node. Discards partially received data.
      *
      * @param seen the newest revision that the client has seen
      */
     V1.StartWatch startMessage(long seen) {
         if (!wantsState && hasStart && cursor == 0) {
-            resync(); // no message says "after revision 0": it would say "after whatever is there by now"
+            resync(); // the protocol can't express "after revision 0": 0 means "after the current revision"
         }
         taken = false;
         state = new ArrayList<>();
@@ -114,7 +114,7 @@ final class ClientSubscription implements WatchSubscription {
         return spec.start(wantsState, cursor, least, Math.max(0, room)).build();
     }
 
-    /** Whoever waits for the start is told when no node has taken the watch in by then; the watch itself goes on. */
+    /** Fails the start future if no node accepts the watch in time. The watch itself keeps trying. */
     void startsWithin(long millis, Scheduler scheduler, List<String> endpoints) {
         Scheduler.Timer timer = scheduler.schedule(
                 millis,
@@ -127,7 +127,7 @@ final class ClientSubscription implements WatchSubscription {
         started.whenComplete((at, failure) -> timer.cancel());
     }
 
-    // ---- what is heard
+    // ---- messages from the node
 
     void started(V1.Started message, DeferredActions deferred) {
         taken = true;
@@ -154,7 +154,7 @@ final class ClientSubscription implements WatchSubscription {
         state.addAll(part);
         bytes += size;
         if (!last) {
-            // The state is gathered here whatever it takes, so credit for its parts is given at once.
+            // The whole state is buffered regardless of its size, so return the credit for each part at once.
             deferred.add(() -> watches.credit(this, size));
             bytes -= size;
             return;
@@ -185,14 +185,14 @@ final class ClientSubscription implements WatchSubscription {
             revision.addAll(part);
             return;
         }
-        List<WatchEvent> whole = part; // shared with other watches, for most revisions come in one frame
+        List<WatchEvent> whole = part; // shared with other watches; most revisions fit in one frame
         if (!revision.isEmpty()) {
             revision.addAll(part);
             whole = revision;
             revision = new ArrayList<>();
         }
         List<WatchEvent> all = whole;
-        if (at.value() <= cursor) { // heard before, from another node
+        if (at.value() <= cursor) { // already received from another node
             long again = bytes;
             bytes = 0;
             deferred.add(() -> watches.credit(this, again));
@@ -211,7 +211,7 @@ final class ClientSubscription implements WatchSubscription {
         }
     }
 
-    /** No node remembers what comes after the cursor: what is there now, and then on. */
+    /** Restarts from the current state, because no node has the events after the cursor. */
     void resync() {
         forgetful.clear();
         if (!wantsState) {
@@ -229,25 +229,25 @@ final class ClientSubscription implements WatchSubscription {
         }));
     }
 
-    /** Has the listener told, and then gives credit for as much again. */
+    /** Notifies the listener on its executor, then returns credit for the processed bytes. */
     private void hand(Revision at, DeferredActions deferred, Runnable telling) {
         long size = bytes;
         bytes = 0;
         outstanding += size;
         deferred.add(() -> executor.execute(() -> {
-            if (!closed) { // what has not been told must not count as told: the next watch may go on from there
+            if (!closed) { // only delivered events advance the position: another watch may resume from it
                 telling.run();
                 delivered = Math.max(delivered, at.value());
             }
             dealtWith += size;
-            if (dealtWith >= CREDIT_BYTES / 4) { // small amounts are saved up
+            if (dealtWith >= CREDIT_BYTES / 4) { // return credit in batches
                 watches.dealtWith(this, dealtWith);
                 dealtWith = 0;
             }
         }));
     }
 
-    /** Everything up to there has been told, unless the watch was closed and its listener is told nothing any more. */
+    /** Records that all events up to the revision were delivered, and reports progress, unless the watch is closed. */
     private void reached(long revision) {
         if (!closed) {
             delivered = Math.max(delivered, revision);
@@ -256,17 +256,17 @@ final class ClientSubscription implements WatchSubscription {
     }
 
     private void tell(Runnable telling) {
-        if (closed) { // perhaps by the call before
+        if (closed) { // the previous callback may have closed the watch
             return;
         }
         try {
             telling.run();
-        } catch (Throwable e) { // whatever it is, the watch goes on
+        } catch (Throwable e) { // no listener failure may stop the watch
             log.error("the listener of a watch of {} in {} failed", spec.path(), spec.namespace(), e);
         }
     }
 
-    /** How much credit to give now, after so much more was dealt with. */
+    /** Returns the credit to give now that the listener has processed {@code size} more bytes. */
     long creditDue(long size) {
         outstanding -= size;
         creditOwed += size;
@@ -282,7 +282,7 @@ final class ClientSubscription implements WatchSubscription {
 
     @Override
     public CompletableFuture<Revision> started() {
-        // Its callbacks may block, and hold up neither the listener nor whoever closes the watch.
+        // The future's callbacks may block, and must not delay the listener or the thread that closes the watch.
         return started.isDone() ? started.copy() : ClientFuture.of(started, callbacks);
     }
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** A watch that some client may start. */
+/** An immutable request for a watch. */
 public final class ClientWatchRequest implements WatchRequest {
     private final WatchStream watches;
     private final WatchSpec spec;

@@ -10,9 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The events that wait for a subscriber, up to a limit, in the order of revisions. Not safe for several threads. */
+/** A bounded queue of a subscriber's events, in revision order. Not thread-safe. */
 final class EventQueue {
-    /** What an event replaces where only the newest is kept. */
+    /** With {@code KEEP_NEWEST}, an event replaces the queued event that has the same key. */
     private record Key(AbsolutePath path, boolean ofElement) {}
 
     private final int capacity;
@@ -27,9 +27,9 @@ final class EventQueue {
     }
 
     /**
-     * Adds all events of a revision, which is newer than the others.
+     * Adds all events of a revision that is newer than the queued revisions.
      *
-     * @return false if there are too many, and the subscriber can't do without some of them; then none is left
+     * @return false if the queue overflows and the policy does not allow dropping events; the queue is then cleared
      */
     boolean add(Revision at, List<WatchEvent> all) {
         for (WatchEvent event : all) {
@@ -59,12 +59,12 @@ final class EventQueue {
         return events.isEmpty();
     }
 
-    /** The first revision that waits. */
+    /** Returns the oldest queued revision. */
     Revision oldest() {
         return events.values().iterator().next().revision();
     }
 
-    /** The events of the first revision. */
+    /** Removes and returns the events of the oldest revision. */
     List<WatchEvent> takeOldest() {
         Revision at = oldest();
         List<WatchEvent> taken = new ArrayList<>();
@@ -79,14 +79,14 @@ final class EventQueue {
         return taken;
     }
 
-    /** How many events were dropped since this was asked last. */
+    /** Returns the number of events dropped since the last call. */
     long takeDropped() {
         long count = dropped;
         dropped = 0;
         return count;
     }
 
-    /** The subscriber is told the state at that revision, and so misses nothing before. */
+    /** Discards events up to the revision, because the subscriber receives the state at that revision instead. */
     void forgetUpTo(Revision at) {
         events.values().removeIf(event -> event.revision().compareTo(at) <= 0);
         if (lastDropped.compareTo(at) <= 0) {

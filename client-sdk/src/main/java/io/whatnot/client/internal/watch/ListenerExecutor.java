@@ -8,14 +8,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 
 /**
- * Calls the listeners of all watches of a client: each listener one call at a time, in order. One task of the executor calls many
- * listeners, since waking a thread costs more than most of them do.
+ * Calls the listeners of all watches of a client. Each listener gets one call at a time, in order. One executor task
+ * calls many listeners, because waking a thread costs more than most listener calls.
  *
- * <p>A listener that blocks holds up no other. While a listener is called and others wait, there is always a second task in the
- * executor's queue. It goes on with the others as soon as the executor has a thread for it; see {@link CallbackExecutor}.
+ * <p>A blocked listener does not block the others. While one listener runs and others wait, a second task is always
+ * queued. That task calls the others as soon as the executor has a thread for it; see {@link CallbackExecutor}.
  */
 public final class ListenerExecutor {
-    /** After this many calls of one listener it is another's turn. */
+    /** The maximum number of consecutive calls of one listener before the next listener runs. */
     private static final int TURN = 256;
 
     private final Logger log;
@@ -41,7 +41,7 @@ public final class ListenerExecutor {
         }
         try {
             executor.execute(this::callAll);
-        } catch (RuntimeException | Error e) { // for want of a thread, perhaps
+        } catch (RuntimeException | Error e) { // for example, no thread could be started
             taskWaits.set(false);
             log.warn("the executor of listeners failed; their calls wait for the next one", e);
         }
@@ -73,11 +73,10 @@ public final class ListenerExecutor {
             do {
                 try {
                     calls.remove().run();
-                } catch (Throwable e) { // whatever it is, the other listeners are called
+                } catch (Throwable e) { // after any failure, the other listeners are still called
                     log.error("the call of a listener failed", e);
                 }
-                Thread.interrupted(); // a listener may leave its thread interrupted, which is not meant for the next
-                // one
+                Thread.interrupted(); // an interrupt left by one listener must not affect the next
                 if (unfinished.decrementAndGet() == 0) {
                     return;
                 }

@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** A watch that puts what it is told into the queues of its subscribers, and never waits for them. */
+/** A watch that copies its events into its subscribers' queues, and never waits for a subscriber. */
 final class MultiplexedWatch implements EventMultiplexer {
     private final Logger log;
     private final WatchRequest withState;
@@ -24,7 +24,7 @@ final class MultiplexedWatch implements EventMultiplexer {
     private final List<QueuedSubscription> subscriptions = new CopyOnWriteArrayList<>();
     private final WatchSubscription watch;
 
-    /** From when on the watch tells everything; null before a node has taken it in. */
+    /** The revision after which the watch delivers all events; null until a node has accepted the watch. */
     private volatile @Nullable Revision since;
 
     private volatile @Nullable WhatnotException end;
@@ -33,8 +33,8 @@ final class MultiplexedWatch implements EventMultiplexer {
     /**
      * Starts the watch.
      *
-     * @param request what it is to see, without the state
-     * @param withState the same with it
+     * @param request the watch request, without the initial state
+     * @param withState the same request with the initial state
      * @param callbacks where subscribers are called
      * @param later runs a task after a pause
      */
@@ -58,7 +58,7 @@ final class MultiplexedWatch implements EventMultiplexer {
             subscriptions.forEach(subscription -> subscription.startOver(at, elements));
         }
 
-        /** Comes first of all, and whenever a node has taken the watch in. */
+        /** Called before any other callback, and whenever a node accepts the watch. */
         @Override
         public void progress(Revision upTo) {
             Revision from = since == null ? upTo : since;

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A subscriber of a {@link MultiplexedWatch} with the events that wait for it. It reads the state by a watch of its own, which ends when the state is
- * there: events of the shared watch up to that revision are left out, and later ones follow.
+ * A subscriber of a {@link MultiplexedWatch}, with its event queue. It reads the state through a separate watch, which
+ * ends when the state arrives. It skips the shared watch's events up to that revision, and delivers later ones.
  */
 final class QueuedSubscription implements WatchSubscription {
     private record State(Revision at, List<ElementView> elements) {}
@@ -38,32 +38,32 @@ final class QueuedSubscription implements WatchSubscription {
     private final CompletableFuture<Revision> started = new CompletableFuture<>();
 
     private final ReentrantLock lock = new ReentrantLock();
-    // Guarded.
+    // Guarded by the lock.
     private final EventQueue events;
-    /** What the subscriber is to be told first; null for nothing. */
+    /** The state to deliver before any event; null if there is none. */
     private @Nullable State state;
-    /** Whether that is still to be read. Events wait until it is there. */
+    /** Whether the state must still be read. Events stay queued until it arrives. */
     private boolean wantsState = true;
 
     private boolean readsState;
-    /** How old the state may be at most, or is. Earlier events are left out. */
+    /** The state's revision or, until the state is read, its minimum revision. Earlier events are skipped. */
     private Revision stateAt = Revision.NONE;
 
     private Revision progress = Revision.NONE;
     private @Nullable WhatnotException end;
-    /** Whether a task is there that tells the subscriber. */
+    /** Whether a notification task is queued or running. */
     private boolean telling;
 
     private volatile Revision told = Revision.NONE;
     private volatile boolean closed;
 
     /**
-     * A subscriber who wants to know the state.
+     * Creates a subscription that starts with the current state.
      *
-     * @param withState a watch that tells it
+     * @param withState the watch request that reads the state
      * @param callbacks where the subscriber is called
      * @param later runs a task after a pause
-     * @param onClose told when nothing more is to be offered
+     * @param onClose called when the subscription needs no more events
      */
     QueuedSubscription(
             Logger log,
@@ -87,7 +87,7 @@ final class QueuedSubscription implements WatchSubscription {
 
     // ---- from the shared watch, one call at a time; never waits
 
-    /** All events of a revision. */
+    /** Queues all events of a revision. */
     void offer(Revision at, List<WatchEvent> all) {
         lock.lock();
         try {
@@ -121,7 +121,7 @@ final class QueuedSubscription implements WatchSubscription {
         }
     }
 
-    /** The shared watch has missed events, and has the state instead. */
+    /** Restarts from the state that the shared watch received after it missed events. */
     void startOver(Revision at, List<ElementView> elements) {
         lock.lock();
         try {
@@ -178,7 +178,7 @@ final class QueuedSubscription implements WatchSubscription {
 
             @Override
             public void events(Revision at, List<WatchEvent> events) {
-                // the shared watch tells them
+                // the shared watch delivers the events
             }
         });
         reading.started().whenComplete((at, failure) -> {
@@ -186,7 +186,7 @@ final class QueuedSubscription implements WatchSubscription {
             startFailed(failure);
             lock.lock();
             try {
-                // After a failure the shared watch tells its progress when a node can be reached again.
+                // After a failure, the shared watch's next progress call retries, once a node is reachable.
                 readsState = wantsState && failure == null && !closed;
                 if (readsState) {
                     later.execute(this::readState);
@@ -197,7 +197,7 @@ final class QueuedSubscription implements WatchSubscription {
         });
     }
 
-    /** Whoever waits for the start is told; the shared watch goes on trying. */
+    /** Fails the start future if there is a failure. The shared watch keeps trying. */
     void startFailed(@Nullable Throwable failure) {
         if (failure != null) {
             started.completeExceptionally(failure);
@@ -245,7 +245,7 @@ final class QueuedSubscription implements WatchSubscription {
         }
     }
 
-    /** What the subscriber is to be told now; null for nothing, and then the task ends. */
+    /** Returns the subscriber's next notification, or null if the task should end. */
     private @Nullable Runnable next() {
         lock.lock();
         try {
@@ -312,7 +312,7 @@ final class QueuedSubscription implements WatchSubscription {
         }
         try {
             told.run();
-        } catch (Throwable e) { // whatever it is, the subscriber is told of the next change
+        } catch (Throwable e) { // after any failure, the subscriber still gets later changes
             log.error("a subscriber of an event multiplexer failed", e);
         }
     }

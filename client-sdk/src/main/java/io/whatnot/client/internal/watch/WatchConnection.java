@@ -33,7 +33,7 @@ final class WatchConnection implements FrameListener<V1.WatchReply> {
             sender.open(
                     wire.watch(endpoint, this),
                     V1.WatchFrame.newBuilder().setHello(hello).build());
-        } catch (RuntimeException | Error e) { // no endpoint at all to the wire, or no thread or file to be had for it
+        } catch (RuntimeException | Error e) { // invalid endpoint, or out of threads or file descriptors
             closed(new StreamFailure(StreamFailure.Kind.UNREACHABLE, "it can't be reached: " + e.getMessage()));
             sender.fail("it could not be opened");
         }

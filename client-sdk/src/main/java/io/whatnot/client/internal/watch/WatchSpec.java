@@ -7,15 +7,15 @@ import io.whatnot.core.protocol.v1.V1;
 import java.util.Set;
 
 /**
- * What a watch is to see.
+ * The parameters of a watch.
  *
- * @param namespace where
- * @param path what
- * @param recursive whether everything below, too
- * @param changes which; none: all
- * @param initialState whether to begin with what is there
- * @param after or else after which revision; 0: from when it starts
- * @param previousValues whether events are to bear the value before
+ * @param namespace the namespace to watch
+ * @param path the path to watch
+ * @param recursive whether to include all descendants
+ * @param changes the kinds of change to report; empty for all
+ * @param initialState whether to begin with the current state
+ * @param after otherwise, the revision after which to begin; 0 for the revision at which the watch starts
+ * @param previousValues whether events include the previous value
  */
 record WatchSpec(
         String namespace,
@@ -26,7 +26,7 @@ record WatchSpec(
         long after,
         boolean previousValues) {
     /**
-     * The message that starts it, from where it has got to.
+     * Builds the message that starts or resumes the watch.
      *
      * @param seen the newest revision that the client has seen: the watch begins no earlier
      */

@@ -40,12 +40,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps watches going: each is at some node, and goes on at another, after the last revision it was handed, when that
- * one is lost or no longer remembers. When no node does, it starts again from what is there, and its listener is told.
+ * Keeps watches running. If a watch's node is lost or no longer has the needed events, the watch resumes on another
+ * node after its last revision. If no node has the events, the watch restarts from the current state and notifies its
+ * listener.
  */
 public final class WatchStream {
     private static final long SWEEP_MILLIS = 500;
-    /** A node tells its progress twice a second. */
+    /** A node that is silent for this long counts as lost. Nodes report progress twice a second. */
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final long PAUSE_MILLIS_MIN = 50;
@@ -70,7 +71,7 @@ public final class WatchStream {
     private boolean closed;
 
     /**
-     * No watches yet.
+     * Creates an instance without watches.
      *
      * @param newestSeen the newest revision that the client has seen or made
      */
@@ -112,7 +113,7 @@ public final class WatchStream {
         return subscription;
     }
 
-    /** One watch for many subscribers; the requests are the same without the state and with it. */
+    /** Shares one watch among many subscribers. The two requests differ only in asking for the initial state. */
     EventMultiplexer multiplex(WatchRequest request, WatchRequest withState) {
         return new MultiplexedWatch(
                 options.logger(MultiplexedWatch.class),
@@ -129,12 +130,12 @@ public final class WatchStream {
         });
     }
 
-    /** The listener has dealt with that many bytes. */
+    /** Records that the listener has processed this many bytes, and returns the credit that is due to the node. */
     void dealtWith(ClientSubscription subscription, long bytes) {
         lock.run(deferred -> give(subscription, subscription.creditDue(bytes), deferred));
     }
 
-    /** More may be sent at once. */
+    /** Gives the node more credit immediately. */
     void credit(ClientSubscription subscription, long bytes) {
         lock.run(deferred -> give(subscription, bytes, deferred));
     }
@@ -150,7 +151,7 @@ public final class WatchStream {
         }
     }
 
-    // ---- places
+    // ---- assigning watches to nodes
 
     /** Finds the subscription a node and starts it there. */
     private void place(ClientSubscription subscription, DeferredActions deferred) {
@@ -181,7 +182,7 @@ public final class WatchStream {
         deferred.add(() -> to.send(start));
     }
 
-    /** A node that is not known to have forgotten what the subscription needs; one that lags if there is no other. */
+    /** Returns a node that may still have the events that the subscription needs. Prefers nodes that do not lag. */
     private @Nullable String remembering(ClientSubscription subscription, long now) {
         return Stream.concat(view.good(now).stream(), view.endpoints().stream())
                 .filter(other -> !subscription.forgetful.contains(other) && !view.isAvoided(other, now))
@@ -228,7 +229,7 @@ public final class WatchStream {
         return connection;
     }
 
-    // ---- what comes back
+    // ---- responses
 
     void received(WatchConnection from, V1.WatchReply reply) {
         lock.run(deferred -> {
@@ -275,7 +276,7 @@ public final class WatchStream {
             }
             case ENDED -> ended(from, reply.getEnded(), deferred);
             case KIND_NOT_SET -> {
-                // something that only newer versions know
+                // a message type from a newer version
             }
         }
     }
@@ -308,7 +309,7 @@ public final class WatchStream {
             if (subscription == null) {
                 continue;
             }
-            if (events == null) { // the same for all: a frame is about one namespace
+            if (events == null) { // decode once for all watches: a frame covers one namespace
                 List<WatchEvent> decoded = new ArrayList<>(message.getEventsCount());
                 for (V1.Event event : message.getEventsList()) {
                     decoded.add(EventCodec.decode(subscription.spec.namespace(), revision, event));
@@ -336,7 +337,7 @@ public final class WatchStream {
             place(subscription, deferred);
         } else if (why.code() == ErrorCode.VIEW_EXPIRED || why.code().isRetryable()) {
             if (why.code() == ErrorCode.UNAVAILABLE) {
-                view.failed(from.endpoint, scheduler.nanoTime()); // it is not as new as the client; another may be
+                view.failed(from.endpoint, scheduler.nanoTime()); // the node is behind the client; try another
             }
             placeLater(List.of(subscription), PAUSE_MILLIS_MIN);
         } else {
@@ -345,7 +346,7 @@ public final class WatchStream {
         }
     }
 
-    /** A node tells its progress twice a second: one that lags is left by all watches that some other node may serve. */
+    /** If the node lags, moves each watch that another node may serve. Runs on each progress report, twice a second. */
     private void leaveIfItLags(WatchConnection from, long revision, DeferredActions deferred) {
         long now = scheduler.nanoTime();
         if (!view.lagsAt(from.endpoint, revision, now)) {
@@ -378,7 +379,7 @@ public final class WatchStream {
         });
     }
 
-    /** The node is lost; its watches go on elsewhere. */
+    /** Closes a lost connection and resumes its watches on another node. */
     private void lose(WatchConnection gone, String why, DeferredActions deferred) {
         log.debug("lost {}: {}", gone.endpoint, why);
         gone.over = true;

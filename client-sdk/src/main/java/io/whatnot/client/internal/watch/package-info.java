@@ -1,7 +1,7 @@
 /**
- * Watches that go on over reconnects: each resumes after the last revision that its listener was given, on any node.
+ * Watches that survive reconnects. Each resumes on any node, after the last revision that its listener received.
  *
- * <p>Watches need no session, so nothing here knows {@code session} or {@code lease}.
+ * <p>Watches need no session, so this package does not depend on {@code session} or {@code lease}.
  */
 @NullMarked
 package io.whatnot.client.internal.watch;

@@ -11,17 +11,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Streams to an engine in this process: a frame that is sent is received by the same call. */
+/** Streams to an engine in this process. Frames are delivered synchronously, on the sender's thread. */
 public final class InProcessWire implements Wire {
-    /** The name of the engine's place. */
+    /** The endpoint name of the in-process engine. */
     public static final String ENDPOINT = "in-process";
 
-    /** A wire on which nobody answers. */
+    /** A wire that reaches no node. */
     public static final Wire NOWHERE = new InProcessWire(null);
 
     private final @Nullable Engine engine;
 
-    /** A wire to that engine, which is at every endpoint. */
+    /** Creates a wire on which every endpoint leads to the given engine. */
     public InProcessWire(@Nullable Engine engine) {
         this.engine = engine;
     }

@@ -25,7 +25,7 @@ public final class NettyChannels implements AutoCloseable {
     private final EventLoopGroup loops;
 
     /**
-     * None yet.
+     * Creates an instance without opening a channel.
      *
      * @param files for TLS, closed with the channels; null for plain text
      * @throws IllegalArgumentException if the files can't be read any more
@@ -41,17 +41,19 @@ public final class NettyChannels implements AutoCloseable {
     }
 
     /**
-     * A wire over these channels. Close it before them.
+     * Returns a wire over these channels. Close the wire before the channels.
      *
-     * @param tokens to show with each call; null for none
+     * @param tokens supplies the token for each call; null for none
      */
     public Wire wire(@Nullable Tokens tokens) {
         return new GrpcWire(this::open, NettyChannels::callingLoop, tokens);
     }
 
-    /** A channel to {@code host:port} that calls back on its event loop.
+    /**
+     * Opens a channel to {@code host:port} that runs callbacks on its event loop.
      *
-     * @throws IllegalArgumentException if that is no endpoint */
+     * @throws IllegalArgumentException if the endpoint is invalid
+     */
     private ManagedChannel open(String endpoint) {
         return NettyChannelBuilder.forTarget(Endpoints.target(endpoint), credentials)
                 .eventLoopGroup(loops)

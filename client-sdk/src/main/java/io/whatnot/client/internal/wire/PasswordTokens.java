@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Exchanges a password for tokens. One token serves all calls until three quarters of its time are over. */
 public final class PasswordTokens implements Tokens {
     private static final long LOGIN_SECONDS_MAX = 30;
-    /** If a second token in a row is refused so soon after it was issued, a third will do no better. */
+    /** If two consecutive tokens are refused within this time of being issued, the client does not try a third. */
     private static final long NEW_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Credentials.Password password;
@@ -86,7 +86,7 @@ public final class PasswordTokens implements Tokens {
     public synchronized boolean mayDoBetter(String refused) {
         CompletableFuture<Issued> login = latest;
         if (login == null || !login.isDone() || login.isCompletedExceptionally()) {
-            return true; // another is on its way
+            return true; // the retry will use a new token
         }
         Issued issued = login.join();
         if (!issued.token.equals(refused)) {

@@ -12,18 +12,18 @@ import org.jspecify.annotations.Nullable;
  * would live a second longer: an application server would report them as leaked, and the JVM would wait 0.3 s for them when it exits.
  */
 final class SharedEventLoops {
-    /** Netty runs what is left to do for as long as new tasks come, with pauses of this length. */
+    /** Netty's quiet period: at shutdown, it keeps running tasks until none arrives for this long. */
     private static final long QUIET_MILLIS = 100;
 
     private static final long SHUTDOWN_MILLIS_MAX = 1_000;
 
-    /** Those of this process. */
+    /** The process-wide instance. */
     static final SharedEventLoops OF_PROCESS = new SharedEventLoops();
 
     private int users;
     private @Nullable EventLoopGroup group;
 
-    /** To be followed by {@link #release}, once. */
+    /** Returns the event loops. Call {@link #release} exactly once for each call. */
     @SuppressWarnings("deprecation") // Spring Boot 3 brings Netty 4.1, which has only NioEventLoopGroup
     synchronized EventLoopGroup acquire() {
         if (users++ == 0) {

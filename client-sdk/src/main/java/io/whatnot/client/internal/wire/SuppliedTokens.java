@@ -37,7 +37,7 @@ public final class SuppliedTokens implements Tokens {
                 executor);
     }
 
-    /** The same token twice will not be accepted the third time. */
+    /** Returns false if the same token was refused twice in a row, because a third attempt would fail too. */
     @Override
     public synchronized boolean mayDoBetter(String token) {
         boolean isAnother = !token.equals(refused);

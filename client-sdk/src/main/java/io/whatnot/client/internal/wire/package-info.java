@@ -1,4 +1,4 @@
-/** The ways to a node: gRPC over Netty, or a call within the process. */
+/** Transports to a node: gRPC over Netty, or in-process calls. */
 @NullMarked
 package io.whatnot.client.internal.wire;
 
