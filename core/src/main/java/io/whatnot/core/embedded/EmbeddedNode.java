@@ -5,13 +5,16 @@ import java.util.List;
 
 /** A node that runs in this process. */
 public interface EmbeddedNode extends AutoCloseable {
-    /** Where clients reach the nodes of its cluster, as far as it knows them; itself first. */
+    /** The client endpoints of the cluster members that this node knows, starting with its own. */
     List<String> endpoints();
 
-    /** What serves clients in this process without a connection. They count as on the node's machine, so they may administer a cluster without access control. */
+    /**
+     * The engine that serves in-process clients without a connection. These clients count as local, so they may
+     * administer a cluster that has no access control.
+     */
     Engine engine();
 
-    /** Hands leadership over if it is here, and stops. Blocks for up to a few seconds. */
+    /** Transfers leadership if this node is the leader, and stops the node. Blocks for up to a few seconds. */
     @Override
     void close();
 }

@@ -1,4 +1,4 @@
-/** How the SDK, which knows nothing of servers, gets a node of a cluster into the application's own process. */
+/** Lets the SDK start a cluster node in the application's process without depending on server code. */
 @NullMarked
 package io.whatnot.core.embedded;
 

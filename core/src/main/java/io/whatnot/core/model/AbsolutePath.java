@@ -15,18 +15,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable. Paths sort section by section, so a subtree is contiguous: {@code /a}, {@code /a/x}, {@code /a-b}.
  */
 public final class AbsolutePath implements Comparable<AbsolutePath> {
-    /** The most sections. */
+    /** The maximum number of sections. */
     public static final int DEPTH_MAX = 50;
     /** The longest path, in bytes of UTF-8. */
     public static final int BYTES_MAX = 4096;
     /** The root of every namespace, which always exists. */
     public static final AbsolutePath ROOT = new AbsolutePath(new String[0], 0, "/");
 
-    /** Shared with paths above and below this one, and never changed: the first {@code depth} are this path's. */
+    /** Shared with ancestor and descendant paths, and never modified. This path uses the first {@code depth}. */
     private final String[] sections;
 
     private final int depth;
-    /** Made when it is first asked for. Threads may race to do so: all of them make the same text. */
+    /** Computed lazily. The race between threads is harmless: they all compute the same text. */
     private @Nullable String text;
 
     private AbsolutePath(String[] sections, int depth, @Nullable String text) {
@@ -55,7 +55,7 @@ public final class AbsolutePath implements Comparable<AbsolutePath> {
         return Collections.unmodifiableList(Arrays.asList(sections).subList(0, depth));
     }
 
-    /** One of the sections, from 0 for the one below the root. Costs nothing, unlike {@link #sections}. */
+    /** The section at an index; 0 is the section below the root. Does not allocate, unlike {@link #sections}. */
     public String section(int index) {
         return sections[index];
     }
@@ -65,7 +65,7 @@ public final class AbsolutePath implements Comparable<AbsolutePath> {
         return depth;
     }
 
-    /** How many characters the path has as it is written. */
+    /** The length of the path's text, in characters. */
     public int length() {
         int length = Math.max(1, depth);
         for (int i = 0; i < depth; i++) {
@@ -84,14 +84,14 @@ public final class AbsolutePath implements Comparable<AbsolutePath> {
         return isRoot() ? "" : sections[depth - 1];
     }
 
-    /** The element above; nothing above the root. */
+    /** The parent path; empty for the root. */
     public Optional<AbsolutePath> parent() {
         return isRoot() ? Optional.empty() : Optional.of(ancestor(depth - 1));
     }
 
     /** The first {@code depth} sections of this path.
      *
-     * @throws IndexOutOfBoundsException if this path has fewer */
+     * @throws IndexOutOfBoundsException if this path has fewer sections */
     public AbsolutePath ancestor(int depth) {
         if (depth < 0 || depth > this.depth) {
             throw new IndexOutOfBoundsException(this + " has " + this.depth + " sections, not " + depth);
@@ -104,7 +104,7 @@ public final class AbsolutePath implements Comparable<AbsolutePath> {
 
     /** The child of that name.
      *
-     * @throws PathException if the whole breaks a rule of depth or length */
+     * @throws PathException if the resulting path is too deep or too long */
     public AbsolutePath resolve(SubPath child) {
         if (depth == DEPTH_MAX || length() + 1 + child.name().length() > BYTES_MAX / 3) {
             return parse(isRoot() ? "/" + child : this + "/" + child);
@@ -114,9 +114,9 @@ public final class AbsolutePath implements Comparable<AbsolutePath> {
         return new AbsolutePath(longer, depth + 1, null);
     }
 
-    /** The element that many sections below.
+    /** Appends a relative path to this path.
      *
-     * @throws PathException if the whole breaks a rule of depth or length */
+     * @throws PathException if the resulting path is too deep or too long */
     public AbsolutePath resolve(RelativePath below) {
         if (below.sections().isEmpty()) {
             return this;
@@ -124,7 +124,7 @@ public final class AbsolutePath implements Comparable<AbsolutePath> {
         return parse(isRoot() ? "/" + below : this + "/" + below);
     }
 
-    /** The way from here down to {@code below}; {@link RelativePath#SELF} if they are the same.
+    /** The relative path from this path to {@code below}; {@link RelativePath#SELF} if they are equal.
      *
      * @throws PathException if {@code below} is not at or below this path */
     public RelativePath relativize(AbsolutePath below) {
@@ -139,7 +139,7 @@ public final class AbsolutePath implements Comparable<AbsolutePath> {
         return depth >= other.depth && hasSameSections(other, other.depth);
     }
 
-    /** Begins with the last, for paths next to each other differ there. */
+    /** Compares the last section first, because neighboring paths differ there. */
     private boolean hasSameSections(AbsolutePath other, int count) {
         if (sections != other.sections) {
             for (int i = count - 1; i >= 0; i--) {

@@ -3,15 +3,17 @@ package io.whatnot.core.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands about users and roles, for administrators. From {@link FeatureLevel#ACCESS} on, in clusters with access control.
+ * Administrator commands that manage users and roles. They require {@link FeatureLevel#ACCESS} and a cluster with
+ * access control.
  *
- * <p>A change holds from its revision on. What a user holds and may hold no longer ends in that revision, with cause ADMIN: leases,
- * waiting requests and, when the user is gone, sessions. None may leave the cluster without an administrator.
+ * <p>A change takes effect at its revision. Leases and waiting requests that are no longer permitted end in the same
+ * revision, with cause ADMIN. So do the sessions of a removed user. No command may leave the cluster without an
+ * administrator.
  */
 public sealed interface AccessCommand extends Command {
-    /** The most roles of a cluster. */
+    /** The maximum number of roles in a cluster. */
     int ROLES_MAX = 1_000;
-    /** The most users of a cluster. */
+    /** The maximum number of users in a cluster. */
     int USERS_MAX = 10_000;
 
     @Override
@@ -20,10 +22,10 @@ public sealed interface AccessCommand extends Command {
     }
 
     /**
-     * Adds a permission to a role, and makes the role if there is none of that name.
+     * Adds a permission to a role, and creates the role if it does not exist.
      *
-     * @param role its name
-     * @param permission what is added
+     * @param role the role name
+     * @param permission the permission to add
      */
     record AddPermission(String role, Permission permission) implements AccessCommand {
         public AddPermission {
@@ -32,10 +34,10 @@ public sealed interface AccessCommand extends Command {
     }
 
     /**
-     * Takes a permission from a role, which stays. INVALID_ARGUMENT if there is no such role.
+     * Removes a permission from a role, and keeps the role. Fails with INVALID_ARGUMENT if there is no such role.
      *
-     * @param role its name
-     * @param permission what is taken away
+     * @param role the role name
+     * @param permission the permission to remove
      */
     record RemovePermission(String role, Permission permission) implements AccessCommand {
         public RemovePermission {
@@ -46,7 +48,7 @@ public sealed interface AccessCommand extends Command {
     /**
      * Removes a role, also from the users who have it.
      *
-     * @param role its name
+     * @param role the role name
      */
     record RemoveRole(String role) implements AccessCommand {
         public RemoveRole {
@@ -55,10 +57,10 @@ public sealed interface AccessCommand extends Command {
     }
 
     /**
-     * Gives a user a role, and makes the user if there is none of that name. INVALID_ARGUMENT if there is no such role.
+     * Grants a role to a user, and creates the user if needed. Fails with INVALID_ARGUMENT if there is no such role.
      *
-     * @param user whom
-     * @param role which
+     * @param user the user name
+     * @param role the role name
      */
     record GrantRole(String user, String role) implements AccessCommand {
         public GrantRole {
@@ -68,10 +70,10 @@ public sealed interface AccessCommand extends Command {
     }
 
     /**
-     * Takes a role from a user, who stays. INVALID_ARGUMENT if there is no such user.
+     * Revokes a role from a user, and keeps the user. Fails with INVALID_ARGUMENT if there is no such user.
      *
-     * @param user whom
-     * @param role which
+     * @param user the user name
+     * @param role the role name
      */
     record RevokeRole(String user, String role) implements AccessCommand {
         public RevokeRole {
@@ -81,11 +83,11 @@ public sealed interface AccessCommand extends Command {
     }
 
     /**
-     * Gives a user a password, and makes the user if there is none of that name; or takes the password away. Tokens that were given
-     * for the password before are not accepted any more.
+     * Sets or removes a user's password. Setting a password creates the user if needed. Tokens issued for the previous
+     * password are no longer accepted.
      *
-     * @param user whom
-     * @param password what it is checked against; null for none
+     * @param user the user name
+     * @param password the password hash; null to remove the password
      */
     record SetPassword(String user, @Nullable PasswordHash password) implements AccessCommand {
         public SetPassword {
@@ -96,7 +98,7 @@ public sealed interface AccessCommand extends Command {
     /**
      * Removes a user, and ends all of its sessions.
      *
-     * @param user whom
+     * @param user the user name
      */
     record RemoveUser(String user) implements AccessCommand {
         public RemoveUser {

@@ -1,23 +1,23 @@
 package io.whatnot.core.model;
 
 /**
- * Who did something.
+ * The client that performed an action, or the cluster itself.
  *
- * @param name what the client calls itself; not proven by anything
- * @param session the session it did it in; 0 for the cluster itself
- * @param user the user that the client has shown to be; empty if it has shown nothing
- * @param role the role that last allowed the session something; empty without access control
+ * @param name the name that the client chose; not verified
+ * @param session the client's session; 0 for the cluster itself
+ * @param user the authenticated user; empty if the client is not authenticated
+ * @param role the role that most recently authorized the session; empty without access control
  */
 public record Actor(String name, long session, String user, String role) {
     /** The cluster itself. */
     public static final Actor CLUSTER = new Actor("", 0);
 
-    /** One of whom nothing is proven. */
+    /** Creates an unauthenticated actor. */
     public Actor(String name, long session) {
         this(name, session, "", "");
     }
 
-    /** The same in another role. */
+    /** Returns a copy with another role. */
     public Actor as(String other) {
         return new Actor(name, session, user, other);
     }

@@ -3,18 +3,18 @@ package io.whatnot.core.model;
 import java.util.List;
 
 /**
- * Commands of operators, about what belongs to others. Nodes take them from connections of their own machine alone.
- * What they end, ends with cause ADMIN.
+ * Operator commands, which act on the resources of other clients. Without access control, a node accepts them only from
+ * its own machine. Resources that these commands end have the cause ADMIN.
  */
 public sealed interface AdminCommand extends Command {
-    /** The most settings of one change. */
+    /** The maximum number of settings in one change. */
     int SETTINGS_MAX = 64;
 
     /**
-     * Ends a lease whose holder is told LEASE_LOST, and grants to the next in line; or takes a waiting request out of
-     * line. LEASE_LOST if there is neither.
+     * Revokes a lease, or removes a waiting request from its queue. The holder of the lease gets LEASE_LOST, and the
+     * next request in the queue is granted. Fails with LEASE_LOST if there is no such lease or request.
      *
-     * @param lease which, of whatever session
+     * @param lease the lease or waiting request, in any session
      */
     record Revoke(LeaseId lease) implements AdminCommand {
         public Revoke {
@@ -26,7 +26,7 @@ public sealed interface AdminCommand extends Command {
     /**
      * Ends a session and everything it owns. INVALID_ARGUMENT if there is no such session.
      *
-     * @param session which
+     * @param session the session id
      */
     record EndSession(long session) implements AdminCommand {
         public EndSession {
@@ -35,9 +35,9 @@ public sealed interface AdminCommand extends Command {
     }
 
     /**
-     * Removes a namespace with everything in it, although others hold locks in it: they are told LEASE_LOST.
+     * Removes a namespace and its contents, even if clients hold locks in it. These clients get LEASE_LOST.
      *
-     * @param namespace its name
+     * @param namespace the namespace name
      */
     record DropNamespace(String namespace) implements AdminCommand {
         public DropNamespace {
@@ -46,9 +46,9 @@ public sealed interface AdminCommand extends Command {
     }
 
     /**
-     * Changes settings, all of them or, if one can't be, none. What is there stays, even beyond a lowered limit.
+     * Changes settings atomically. Existing resources stay, even if they exceed a lowered limit.
      *
-     * @param settings at least one, none twice
+     * @param settings at least one setting, without duplicates
      */
     record ChangeSettings(List<Setting> settings) implements AdminCommand {
         public ChangeSettings {
@@ -68,12 +68,13 @@ public sealed interface AdminCommand extends Command {
     }
 
     /**
-     * Has deadlocks in a namespace cut, as they are unless switched off; or leaves them to the requests' own deadlines. One
-     * that goes over several namespaces is cut if it is so in any of them. Switching it on cuts those that stand, the
-     * youngest request of each. It takes a revision if it changes anything. NO_SUCH_NAMESPACE if there is none of that name.
+     * Switches deadlock breaking on (the default) or off for a namespace. When it is off, deadlocked requests wait
+     * until their deadlines. A deadlock that spans namespaces is broken if any of them has it on. Switching it on fails
+     * the youngest request of each existing deadlock. The command creates a revision if it changes anything. Fails with
+     * NO_SUCH_NAMESPACE if the namespace does not exist.
      *
-     * @param namespace its name
-     * @param on whether they are cut
+     * @param namespace the namespace name
+     * @param on whether the cluster breaks deadlocks
      */
     record SwitchDeadlockBreak(String namespace, boolean on) implements AdminCommand {
         public SwitchDeadlockBreak {
@@ -87,13 +88,14 @@ public sealed interface AdminCommand extends Command {
     }
 
     /**
-     * Raises the feature level. It is never lowered: INVALID_ARGUMENT. The leader refuses it before the log, UNSUPPORTED,
-     * unless all nodes say that they support the level; a node that doesn't, and meets it in the log, stops.
+     * Raises the feature level. Lowering it fails with INVALID_ARGUMENT. Unless all nodes report that they support the
+     * level, the leader refuses the command with UNSUPPORTED before it reaches the log. A node stops if it finds an
+     * unsupported level in the log.
      *
      * @param level see {@link FeatureLevel}
      */
     record RaiseLevel(int level) implements AdminCommand {
-        /** More than there will ever be. */
+        /** An upper bound that no real feature level will reach. */
         public static final int LEVEL_MAX = 1_000_000;
 
         public RaiseLevel {
@@ -101,33 +103,33 @@ public sealed interface AdminCommand extends Command {
         }
     }
 
-    /** What becomes of a node as a member of the cluster. */
+    /** The kinds of membership change. */
     enum MemberAction {
-        /** It becomes a voter: first a learner, and when it has caught up, a voter. */
+        /** Adds the node as a learner, and promotes it to a voter when it has caught up. */
         ADD,
-        /** It becomes a learner: it has everything and serves clients, and is not asked for its vote. */
+        /** Adds the node as a learner, which replicates all data and serves clients, but does not vote. */
         ADD_LEARNER,
         /** A learner becomes a voter, when it has caught up. */
         PROMOTE,
-        /** It is none any more. */
+        /** Removes the node from the cluster. */
         REMOVE,
-        /** Another takes its place as a voter. */
+        /** Replaces the node with another node, which becomes a voter. */
         REPLACE,
-        /** It leads. */
+        /** Transfers leadership to the node. */
         TRANSFER
     }
 
     /**
-     * Changes who the members are, or who of them leads. Never in the log: the leader has its consensus carry it out, and
-     * answers when that is committed. What is so already is done. RATE_LIMITED while it can't be now, TIMEOUT if it may or
-     * may not have been.
+     * Changes the membership or the leader. This command is never in the log: the leader passes it to the consensus
+     * layer, and answers when the change is committed. It succeeds if the change is already in effect. It fails with
+     * RATE_LIMITED if the change is not possible now, and with TIMEOUT if the outcome is unknown.
      *
-     * @param action what
-     * @param member whom: a member's name; of who is to be added, and always as well, the host:port where nodes reach it
-     * @param other with what REPLACE puts in its place, named likewise; else empty
+     * @param action the kind of change
+     * @param member the member's name or its Raft address (host:port); a new member must be given by address
+     * @param other for REPLACE, the replacement, in the same format; otherwise empty
      */
     record ChangeMembers(MemberAction action, String member, String other) implements AdminCommand {
-        /** Of what names a member, in characters. */
+        /** The maximum length of a member's name or address, in characters. */
         public static final int MEMBER_MAX = 300;
 
         public ChangeMembers {
@@ -149,7 +151,7 @@ public sealed interface AdminCommand extends Command {
      * A setting and its new value.
      *
      * @param name its name
-     * @param value its value; of those that are on or off 1 or 0
+     * @param value the new value; 1 or 0 for an on/off setting
      */
     record Setting(String name, long value) {
         private static final int NAME_MAX = 64;

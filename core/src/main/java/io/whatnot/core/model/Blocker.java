@@ -1,18 +1,18 @@
 package io.whatnot.core.model;
 
 /**
- * What keeps a request from being granted: a lease that is held, or an earlier request that waits.
+ * A held lease, or an earlier waiting request, that blocks a request.
  *
  * @param id the lease, or the waiting request
- * @param waiting whether it waits itself
- * @param target the target of it that is in the way
- * @param holder whose it is
- * @param owner the owner label inside its session; empty for an owner of its own
- * @param label what its holder wrote on it
- * @param sinceMillis cluster time of the grant, or since when it waits. Cluster time is not the time of day: it tells how long ago that was
- *     beside another cluster time, such as that of {@link WatchEvent#timeMillis}
- * @param remainingMillis until its deadline, or its session's, unless that is moved; of a waiting request, until it
- *     gives up
+ * @param waiting true for a waiting request, false for a held lease
+ * @param target the conflicting target
+ * @param holder the client that holds the lease or sent the request
+ * @param owner the owner label within the session; empty if the lease is its own owner
+ * @param label the label that the holder set
+ * @param sinceMillis the cluster time of the grant, or of the start of the wait. Cluster time is not wall-clock time:
+ *     to get an age, compare it with another cluster time, such as {@link WatchEvent#timeMillis}
+ * @param remainingMillis the time until the current deadline of the lease or its session; for a waiting request, the
+ *     time until it times out
  */
 public record Blocker(
         LeaseId id,

@@ -2,7 +2,7 @@ package io.whatnot.core.model;
 
 /** Why something changed. */
 public enum Cause {
-    /** Somebody asked for it. */
+    /** A client requested the change. */
     REQUEST,
     /** A deadline passed. */
     EXPIRED,

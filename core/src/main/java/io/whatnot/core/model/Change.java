@@ -6,11 +6,11 @@ public enum Change {
     ADDED,
     /** A registered element got a value. */
     EDITED,
-    /** The element is registered no more. */
+    /** The element was deleted. */
     DELETED,
     /** The element was removed by a policy because it was idle. */
     PRUNED,
-    /** A lease was granted; the event bears its token. */
+    /** A lease was granted; the event contains its token. */
     LOCKED,
     /** A lease ended. */
     UNLOCKED,

@@ -3,8 +3,8 @@ package io.whatnot.core.model;
 import java.util.List;
 
 /**
- * Commands of the nodes themselves, about the cluster. A node puts them into the log when it leads; from a connection
- * nobody takes them, whoever is at its other end. They belong to no session.
+ * Internal commands about the cluster. The leader appends them to the log. Nodes never accept them from any connection.
+ * They belong to no session.
  */
 public sealed interface ClusterCommand extends Command {
     @Override
@@ -16,12 +16,12 @@ public sealed interface ClusterCommand extends Command {
     int VOTER_MAX = 255;
 
     /**
-     * The cluster has re-formed after a majority of its voters had lost their memory, so what was committed may be gone:
-     * the first entry of the leader that was elected so. Revisions go on at the start of the epoch, and until the longest
-     * ttl has passed nothing is granted and nothing changed, but to and by those who reclaim what they held.
+     * Starts a new epoch: the cluster has re-formed after a majority of voters lost their state, so committed entries
+     * may be lost. This is the first entry of the new leader. Revisions continue from the start of the epoch. Until the
+     * longest ttl has passed, only clients that reclaim their leases get grants or make changes.
      *
      * @param term the leader's term: the new epoch
-     * @param longestTtlMillis the longest ttl that any voter's disk knows of; 0 if none does
+     * @param longestTtlMillis the longest ttl recorded on any voter's disk; 0 if none is recorded
      */
     record Epoch(long term, long longestTtlMillis) implements ClusterCommand {
         public Epoch {
@@ -31,11 +31,11 @@ public sealed interface ClusterCommand extends Command {
     }
 
     /**
-     * The leader has heard that a voter started without its memory. A voter whose log holds this with its present
-     * incarnation remembers again all that its vote depends on.
+     * Records that the leader knows that a voter restarted without its state. Once the voter's log contains this
+     * command with its current incarnation, the voter has all the state that its vote depends on.
      *
-     * @param voter which
-     * @param incarnation which of its starts
+     * @param voter the name of the voter
+     * @param incarnation identifies this start of the voter
      * @param term the term in which the leader appended this
      */
     record Rejoined(String voter, long incarnation, long term) implements ClusterCommand {
@@ -50,12 +50,13 @@ public sealed interface ClusterCommand extends Command {
     }
 
     /**
-     * Access control begins: from now on a client may do only what its user's roles allow. Has no effect where it has begun. The
-     * cluster's first leader puts it into the log, and a leader after the memory of all was lost.
+     * Enables access control: from now on a client may do only what its user's roles allow. Has no effect if it is
+     * already enabled. The cluster's first leader appends this command, and so does a leader after all nodes lost their
+     * state.
      *
-     * @param roles the roles there are at first
-     * @param users the users there are at first; at least one of them is an administrator
-     * @param tokenKey what tokens for passwords are signed with: 32 random bytes
+     * @param roles the initial roles
+     * @param users the initial users; at least one of them is an administrator
+     * @param tokenKey the key that signs tokens for password logins: 32 random bytes
      */
     record BeginAccess(List<Role> roles, List<User> users, TokenKey tokenKey) implements ClusterCommand {
         public BeginAccess {

@@ -3,8 +3,8 @@ package io.whatnot.core.model;
 import java.util.Locale;
 
 /**
- * What a client, or a node, asks the cluster to do: a log entry carries it to every node, where the state machine carries it out.
- * A command checks by itself whatever can be checked without knowing the state.
+ * An operation that a client or a node asks the cluster to perform. The log replicates it to every node, where the
+ * state machine applies it. A command validates everything that does not depend on the state.
  */
 public sealed interface Command
         permits NamespaceCommand,
@@ -17,34 +17,34 @@ public sealed interface Command
                 PoolCommand,
                 PruneCommand,
                 AccessCommand {
-    /** How a kind of command is called in metrics and traces: by its family and name, such as {@code element_put}. */
+    /** The name of a command type in metrics and traces: its family and name, such as {@code element_put}. */
     static String nameOf(Class<? extends Command> kind) {
         Class<?> family = kind.getDeclaringClass();
         String name = (family == null ? "" : family.getSimpleName().replace("Command", "_")) + kind.getSimpleName();
         return name.replaceAll("([a-z])([A-Z])", "$1_$2").toLowerCase(Locale.ROOT);
     }
 
-    /** The feature level from which on it may be carried out; see {@link FeatureLevel}. */
+    /** The lowest feature level that allows this command; see {@link FeatureLevel}. */
     default int minLevel() {
         return FeatureLevel.FIRST;
     }
 
-    /** Whether a request with it belongs to a session. One that does not has no sequence either. */
+    /** Whether this command needs a session. A request without a session has no sequence either. */
     default boolean needsSession() {
         return true;
     }
 
     /**
-     * Whether it keeps a session alive, or frees what a session has. A request with such a command goes before others and is
-     * never refused for lack of room.
+     * Whether this command keeps a session alive or frees its resources. Such a priority request goes before other
+     * requests and is never refused for lack of capacity.
      */
     default boolean isPriority() {
         return false;
     }
 
     /**
-     * For how long, in milliseconds, a client may believe that it holds something because of this command, as far as that is not
-     * known before; 0 if it gives nothing.
+     * How long, in milliseconds, a client may assume that it holds a session or lease because of this command. Returns
+     * 0 if the command grants nothing, or uses a ttl that is already known.
      */
     default long heldForMillis() {
         return 0;

@@ -3,9 +3,9 @@ package io.whatnot.core.model;
 import java.util.Objects;
 
 /**
- * Commands about elements. Each is checked, as an instantaneous EXCLUSIVE request, against the locks that other owners
- * hold: LOCKED on conflict. One that names a lease (not 0) needs that lease, of its own session, to be held and to
- * cover the path: else STALE_TOKEN.
+ * Commands that change elements. Each is checked against the locks of other owners like an instantaneous EXCLUSIVE
+ * request, and fails with LOCKED on conflict. If a command names a lease (not 0), its session must hold the lease, and
+ * the lease must cover the path. Otherwise it fails with STALE_TOKEN.
  */
 public sealed interface ElementCommand extends Command {
     /** The longest ttl of an element: ten years, in milliseconds. */
@@ -13,20 +13,20 @@ public sealed interface ElementCommand extends Command {
     /** The largest value that any setting allows, in bytes. */
     int VALUE_BYTES_MAX = 1 << 20;
 
-    /** The namespace it is in. */
+    /** The namespace of the element. */
     String namespace();
 
-    /** The element it is about. */
+    /** The path of the element. */
     AbsolutePath path();
 
-    /** The lease it is done under, as its sequence in the same session; 0 for none. */
+    /** The lease that protects this command, as its sequence in the same session; 0 for none. */
     long lease();
 
     /**
-     * Registers the element, and all its missing parents. Registering what is registered does nothing.
+     * Registers the element and all its missing parents. Does nothing if the element is already registered.
      *
-     * @param namespace where
-     * @param path which
+     * @param namespace the namespace
+     * @param path the path of the element
      * @param lease see {@link #lease()}
      */
     record Register(String namespace, AbsolutePath path, long lease) implements ElementCommand {
@@ -37,14 +37,14 @@ public sealed interface ElementCommand extends Command {
     }
 
     /**
-     * Registers a child with a name of its own below {@code path}, and all missing parents: {@link Result.Registered} tells
-     * its path. The name is the revision of the command as 19 digits, a dash, and the child's index in the command, so
-     * children made this way are in the order in which they were made.
+     * Registers a uniquely named child of {@code path}, and all missing parents. {@link Result.Registered} contains the
+     * child's path. The name is the command's revision as 19 digits, a dash, and the child's index in the command, so
+     * these children sort in creation order.
      *
-     * @param namespace where
+     * @param namespace the namespace
      * @param path the parent
-     * @param value what the child holds; {@link Value#NONE} for nothing
-     * @param lease see {@link #lease()}; it is to cover the child
+     * @param value the child's value; {@link Value#NONE} for no value
+     * @param lease see {@link #lease()}; it must cover the child
      */
     record RegisterUnique(String namespace, AbsolutePath path, Value value, long lease) implements ElementCommand {
         private static final SubPath LONGEST_NAME = SubPath.of("9".repeat(19) + "-" + Integer.MAX_VALUE);
@@ -52,7 +52,7 @@ public sealed interface ElementCommand extends Command {
         public RegisterUnique {
             Rules.namespace(namespace);
             Rules.notNegative("lease", lease);
-            path.resolve(LONGEST_NAME); // or there is no room for a child
+            path.resolve(LONGEST_NAME); // throws if the child's path would be too deep or too long
         }
 
         /** The path of a child that was registered at a revision. */
@@ -63,14 +63,15 @@ public sealed interface ElementCommand extends Command {
     }
 
     /**
-     * Gives the element a value, registering it and its missing parents if need be.
+     * Sets the value of an element. Registers the element and its missing parents if needed.
      *
-     * @param namespace where
-     * @param path which
+     * @param namespace the namespace
+     * @param path the path of the element
      * @param value the new value
-     * @param ttlMillis after so long without another put the element is deleted; 0 for never
+     * @param ttlMillis the element is deleted after this time without another put; 0 for never
      * @param ephemeral whether the element is deleted when this session ends
-     * @param condition what must hold beforehand, else CONDITION_FAILED, ELEMENT_EXISTS or NO_SUCH_ELEMENT
+     * @param condition the precondition; the put fails with CONDITION_FAILED, ELEMENT_EXISTS or NO_SUCH_ELEMENT if it
+     *     is not met
      * @param lease see {@link #lease()}
      */
     record Put(
@@ -98,13 +99,13 @@ public sealed interface ElementCommand extends Command {
     }
 
     /**
-     * Ends the registration of the element; HAS_CHILDREN if something is registered below it and this is not recursive.
+     * Deletes an element. A non-recursive delete fails with HAS_CHILDREN if the element has children.
      * The root stays registered: a recursive delete there removes everything below it.
      *
-     * @param namespace where
-     * @param path which
-     * @param recursive whether everything below goes too, deepest first, all in one revision
-     * @param condition what must hold beforehand; ifAbsent and ifPresent make no sense here
+     * @param namespace the namespace
+     * @param path the path of the element
+     * @param recursive whether to delete all descendants too, deepest first, in one revision
+     * @param condition the precondition; ifAbsent and ifPresent are not allowed
      * @param lease see {@link #lease()}
      */
     record Delete(String namespace, AbsolutePath path, boolean recursive, Condition condition, long lease)
@@ -126,7 +127,7 @@ public sealed interface ElementCommand extends Command {
     }
 
     /**
-     * What must hold of an element before a command changes it.
+     * A precondition that an element must meet before a command changes it.
      *
      * @param ifAbsent it must not be registered
      * @param ifVersion its version must be this; 0 for any
@@ -134,10 +135,10 @@ public sealed interface ElementCommand extends Command {
      * @param ifPresent it must be registered, whatever its version; from {@link FeatureLevel#IF_PRESENT} on
      */
     record Condition(boolean ifAbsent, long ifVersion, long ifModRevision, boolean ifPresent) {
-        /** Nothing is asked for. */
+        /** No precondition. */
         public static final Condition NONE = new Condition(false, 0, 0);
 
-        /** That it is registered, and no more. */
+        /** Requires only that the element is registered. */
         public static final Condition PRESENT = new Condition(false, 0, 0, true);
 
         public Condition(boolean ifAbsent, long ifVersion, long ifModRevision) {

@@ -5,13 +5,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A registered element, as a read or a watch's initial state shows it.
  *
- * @param path where
- * @param value what it holds; {@link Value#NONE} if it was only registered, or if the listing left values out
- * @param version 1 when it was registered, one more with every put since
+ * @param path the path of the element
+ * @param value the value; {@link Value#NONE} if the element was only registered, or if the listing omits values
+ * @param version starts at 1 on registration, and increases by one with every later put
  * @param createRevision when it was registered
  * @param modRevision when it last changed
  * @param actor who changed it last
- * @param ttlMillis after so long without a put it is deleted; 0 for never
+ * @param ttlMillis the element is deleted after this time without a put; 0 for never
  * @param ephemeralSession the session whose end deletes it; 0 for none
  * @param prune the pruning policy in force, in the answer to a read of a single element; null if there is none, and in
  *     listings
@@ -39,7 +39,7 @@ public record ElementView(
         this(path, value, version, createRevision, modRevision, actor, ttlMillis, ephemeralSession, null);
     }
 
-    /** The same with the policy in force. */
+    /** Returns a copy with the given effective pruning policy. */
     public ElementView pruned(@Nullable PruneView by) {
         return new ElementView(
                 path, value, version, createRevision, modRevision, actor, ttlMillis, ephemeralSession, by);

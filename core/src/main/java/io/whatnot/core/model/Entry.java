@@ -3,15 +3,15 @@ package io.whatnot.core.model;
 import java.util.List;
 
 /**
- * One entry of the log: the leader's cluster time when it made it, and the requests it packed into it, in their order.
+ * A log entry: an ordered batch of requests, and the cluster time at which the leader created it.
  *
  * @param timeMillis cluster time, in milliseconds
- * @param requests none in an entry that only lets time pass
- * @param foundingLevel the feature level that the cluster is founded with, as its first leader found out by asking all
- *     nodes; of no effect if it has one already; mostly 0, for nothing
+ * @param requests the requests; empty if the entry only advances time
+ * @param foundingLevel the cluster's initial feature level, which the first leader determines by asking all nodes;
+ *     ignored if the cluster already has a level; usually 0, for none
  */
 public record Entry(long timeMillis, List<Request> requests, int foundingLevel) {
-    /** One that founds nothing. */
+    /** Creates an entry without a founding level. */
     public Entry(long timeMillis, List<Request> requests) {
         this(timeMillis, requests, 0);
     }

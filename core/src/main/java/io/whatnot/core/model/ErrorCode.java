@@ -1,8 +1,8 @@
 package io.whatnot.core.model;
 
 /**
- * Why a request was refused or has no answer: one set of codes for all modules and the wire. The numbers are the wire's
- * and never change.
+ * The reason why a request was refused or has no answer. All modules and the wire protocol use these codes. Their
+ * numbers are part of the protocol and never change.
  */
 public enum ErrorCode {
     INVALID_PATH(

@@ -3,15 +3,16 @@ package io.whatnot.core.model;
 import java.util.Set;
 
 /**
- * What a cluster's commands may do. The level is a number in the replicated state that only grows; applying follows it and
- * never the version of a node's software, so replicas of different versions become the same. Software knows all levels up
- * to its newest. A node that meets a higher one stops.
+ * Feature levels, which control the commands that a cluster supports. The level is part of the replicated state and
+ * only increases. The state machine follows the level, never the node's software version, so replicas of different
+ * versions reach the same state. Each version supports all levels up to its newest. A node stops if it sees a higher
+ * level.
  *
- * <p>Whoever changes what applying does to the same entry, or adds a command, a field or a value to what the log carries,
- * adds a level: docs/adr/0011-feature-levels.md has what there is to do.
+ * <p>Add a level when you change the effect of applying an entry, or add a command, field or value to the log. See
+ * docs/adr/0011-feature-levels.md for the steps.
  */
 public final class FeatureLevel {
-    /** Of every cluster that nobody has raised. */
+    /** The level of a cluster whose level was never raised. */
     public static final int FIRST = 1;
 
     /** Puts that ask for the element to be registered: {@link ElementCommand.Condition#ifPresent()}. */
@@ -26,25 +27,25 @@ public final class FeatureLevel {
     /** {@link Transaction}. */
     public static final int TRANSACTIONS = 5;
 
-    /** Settings of rates, by which the leader refuses before the log: {@link #RATE_SETTINGS}. */
+    /** Rate limits, which the leader enforces before requests reach the log: {@link #RATE_SETTINGS}. */
     public static final int RATE_LIMITS = 6;
 
     /** Policies by which idle elements are pruned, and touching elements: {@link PruneCommand}. */
     public static final int PRUNING = 7;
 
-    /** Settings of a namespace: whether deadlocks in it are cut. */
+    /** Namespace settings: whether deadlock breaking is on. */
     public static final int NAMESPACE_SETTINGS = 8;
 
-    /** Access control: {@link AccessCommand}, and who a session's user is. */
+    /** Access control: {@link AccessCommand}, and the user of a session. */
     public static final int ACCESS = 9;
 
-    /** Sessions are opened also when the state is full: whoever makes room needs one. */
+    /** Sessions can be opened even when the state is full, because a client needs a session to free space. */
     public static final int SESSIONS_WHEN_FULL = 10;
 
-    /** The newest that this software knows. */
+    /** The newest level that this version supports. */
     public static final int NEWEST = SESSIONS_WHEN_FULL;
 
-    /** The names of the settings that are there from {@link #RATE_LIMITS} on. */
+    /** The names of the settings that {@link #RATE_LIMITS} adds. */
     public static final Set<String> RATE_SETTINGS = Set.of(
             "identityRate",
             "identityBurst",
@@ -57,15 +58,15 @@ public final class FeatureLevel {
     private FeatureLevel() {}
 
     /**
-     * The level that a command in the log needs: {@link Command#minLevel()}, but for settings. Those are told by name, so
-     * older software reads any change of them, and may have put it there: below the level of one it is answered as that does,
-     * there is none of that name.
+     * The level that a command in the log needs: {@link Command#minLevel()}, except for changes of settings. Settings
+     * are identified by name, so an older version can decode any such change and may have appended it. Below a
+     * setting's level, a node answers like that older version: there is no such setting.
      */
     public static int neededInTheLog(Command command) {
         return command instanceof AdminCommand.ChangeSettings ? FIRST : command.minLevel();
     }
 
-    /** Why a command can't be carried out by a cluster of a lower level than it needs, and what to do about it. */
+    /** The refusal for a command that needs a higher level than the cluster has. It includes the remedy. */
     public static Result.Refused refusal(Command command, int level) {
         int needed = command.minLevel();
         return new Result.Refused(

@@ -2,27 +2,28 @@ package io.whatnot.core.model;
 
 import java.util.List;
 
-/** Commands about leases. A lease is named by the sequence, in this session, of the request that asked for it. */
+/** Lease commands. Within a session, a lease is identified by the sequence of the request that acquired it. */
 public sealed interface LeaseCommand extends Command {
     /** The shortest ttl of a lease, in milliseconds. */
     long TTL_MILLIS_MIN = 100;
     /** The longest ttl of a lease and the longest wait for one, in milliseconds: a day. */
     long TTL_MILLIS_MAX = 24L * 3600 * 1000;
-    /** The most targets of one lease. */
+    /** The maximum number of targets in one lease. */
     int TARGETS_MAX = 16;
     /** The longest label, in characters. */
     int LABEL_MAX = 256;
 
     /**
-     * Asks for a lease on all targets at once: granted in one step, or waiting as a whole while holding nothing. Or, with
-     * a claim as its target, for slots of the nearest pool on the way from the path to the root that serves it: NO_SUCH_POOL
-     * if there is none, CLAIM_TOO_LARGE if it has fewer slots. Claims on a pool are granted in the order of their arrival.
+     * Requests a lease on all targets atomically. The request holds no target while it waits. If the target is a claim,
+     * it requests slots from the nearest pool, at or above the path, that serves the path. A claim fails with
+     * NO_SUCH_POOL if there is no such pool, and with CLAIM_TOO_LARGE if the pool is too small. A pool grants claims in
+     * arrival order.
      *
-     * @param namespace where
-     * @param targets 1 to 16, no path twice; a claim stands alone
-     * @param ttlMillis how long from the grant, unless renewed; 0: as long as the session lives
+     * @param namespace the namespace
+     * @param targets 1 to 16 targets with distinct paths; a claim must be the only target
+     * @param ttlMillis how long the lease lasts after the grant, unless renewed; 0: as long as the session lives
      * @param waitMillis how long to wait at most; 0: not at all
-     * @param label shown to others who wait
+     * @param label a text that waiting clients see
      */
     record Acquire(String namespace, List<Target> targets, long ttlMillis, long waitMillis, String label)
             implements LeaseCommand {
@@ -67,11 +68,11 @@ public sealed interface LeaseCommand extends Command {
     }
 
     /**
-     * Moves the deadline of a lease that has a ttl to that ttl from now. LEASE_LOST if it has ended: what has ended is
-     * never revived.
+     * Resets the deadline of a lease with a ttl to now plus the ttl. Fails with LEASE_LOST if the lease has ended: an
+     * ended lease is never revived.
      *
-     * @param lease which
-     * @param ttlMillis its new ttl; 0: as before
+     * @param lease the sequence of the lease
+     * @param ttlMillis the new ttl; 0 to keep the current ttl
      */
     record Renew(long lease, long ttlMillis) implements LeaseCommand {
         public Renew {
@@ -88,9 +89,10 @@ public sealed interface LeaseCommand extends Command {
     }
 
     /**
-     * Ends a lease. LEASE_LOST, with the cause, if it has ended already: either answer lets the cluster forget it.
+     * Releases a lease. Fails with LEASE_LOST and the cause if the lease has already ended. In both cases the cluster
+     * may then forget the lease.
      *
-     * @param lease which
+     * @param lease the sequence of the lease
      */
     record Release(long lease) implements LeaseCommand {
         public Release {
@@ -104,10 +106,10 @@ public sealed interface LeaseCommand extends Command {
     }
 
     /**
-     * Takes back a request for a lease, whatever has become of it: what waits is withdrawn, what was granted released,
-     * and what has not arrived yet will be refused when it does.
+     * Cancels a lease request in any state. A waiting request is withdrawn, and a granted lease is released. A request
+     * that has not arrived yet is refused when it arrives.
      *
-     * @param request its sequence
+     * @param request the sequence of the request to cancel
      */
     record Cancel(long request) implements LeaseCommand {
         public Cancel {

@@ -1,7 +1,7 @@
 package io.whatnot.core.model;
 
 /**
- * The name of a lease or of a request that waits to become one: the request that asked for it.
+ * Identifies a lease or a waiting request, by the session and sequence of the acquire request.
  *
  * @param session the session it belongs to
  * @param sequence the request's number in that session

@@ -1,13 +1,13 @@
 package io.whatnot.core.model;
 
-/** Whom a lock keeps out. */
+/** The lock mode, which determines the owners that a lock excludes. */
 public enum Mode {
-    /** Every other owner. */
+    /** Excludes every other owner. */
     EXCLUSIVE,
-    /** Owners that ask for {@link #EXCLUSIVE}. */
+    /** Excludes owners that request {@link #EXCLUSIVE}. */
     SHARED;
 
-    /** Whether two owners can't hold these two modes where their targets meet: at least one is EXCLUSIVE. */
+    /** Whether the modes conflict for two owners with overlapping targets: at least one is EXCLUSIVE. */
     public boolean conflictsWith(Mode other) {
         return this == EXCLUSIVE || other == EXCLUSIVE;
     }

@@ -2,13 +2,13 @@ package io.whatnot.core.model;
 
 /** Commands about whole namespaces. A name is 1 to 64 of {@code a-z 0-9 . _ -}, starting with a letter or digit. */
 public sealed interface NamespaceCommand extends Command {
-    /** The namespace it is about. */
+    /** The namespace name. */
     String namespace();
 
     /**
-     * Makes an empty namespace; NAMESPACE_EXISTS if there is one of that name.
+     * Creates an empty namespace. Fails with NAMESPACE_EXISTS if the name is taken.
      *
-     * @param namespace its name
+     * @param namespace the namespace name
      */
     record Create(String namespace) implements NamespaceCommand {
         public Create {
@@ -19,7 +19,7 @@ public sealed interface NamespaceCommand extends Command {
     /**
      * Removes a namespace with everything in it. LOCKED while another session holds a lock in it.
      *
-     * @param namespace its name
+     * @param namespace the namespace name
      */
     record Drop(String namespace) implements NamespaceCommand {
         public Drop {

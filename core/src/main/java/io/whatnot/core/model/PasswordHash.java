@@ -10,8 +10,8 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * What a password can be checked against, and not be found from: its hash by PBKDF2 with HMAC-SHA-512 (RFC 8018), and what it was made with.
- * The number of rounds is the one that OWASP recommends; it costs whoever guesses some tenths of a second a guess.
+ * A one-way password hash and its parameters: PBKDF2 with HMAC-SHA-512 (RFC 8018). The number of rounds follows the
+ * OWASP recommendation. Each guess costs an attacker a few tenths of a second.
  *
  * @param text {@code pbkdf2-sha512:ROUNDS:SALT:HASH}, the last two in Base64
  */
@@ -43,7 +43,7 @@ public record PasswordHash(String text) {
         return of(password, ROUNDS);
     }
 
-    /** The same with another number of rounds, for tests that make many. */
+    /** Hashes with the given number of rounds, for tests that create many hashes. */
     static PasswordHash of(char[] password, int rounds) {
         Rules.between("length of the password", password.length, 1, PASSWORD_MAX);
         byte[] salt = new byte[SALT_BYTES];
@@ -53,7 +53,7 @@ public record PasswordHash(String text) {
                 + base64.encodeToString(hash(password, salt, rounds)));
     }
 
-    /** Whether that is the password. Takes as long for a wrong one as for the right one. */
+    /** Whether the password matches. Takes the same time for a wrong password as for the right one. */
     public boolean matches(char[] password) {
         Matcher form = FORM.matcher(text);
         if (!form.matches()) {
@@ -77,7 +77,7 @@ public record PasswordHash(String text) {
         }
     }
 
-    /** Hides the hash: who has it can try out passwords. */
+    /** Hides the hash, because an attacker could use it to guess passwords. */
     @Override
     public String toString() {
         return "***";

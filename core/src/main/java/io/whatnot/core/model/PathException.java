@@ -1,6 +1,6 @@
 package io.whatnot.core.model;
 
-/** A path breaks a rule. Names the rule, the path as it was given, and the position (a char index) where it breaks. */
+/** Thrown when a path breaks a rule. Contains the rule, the given path and the error position (a char index). */
 public final class PathException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
@@ -34,7 +34,7 @@ public final class PathException extends IllegalArgumentException {
     private final String path;
     private final int position;
 
-    /** Made where a rule is found broken. */
+    /** Creates an exception for a path that breaks a rule at the given position. */
     public PathException(Rule rule, String path, int position) {
         super("path \"" + shown(path) + "\" breaks a rule at position " + position + ": " + rule.sentence());
         this.rule = rule;
@@ -52,7 +52,7 @@ public final class PathException extends IllegalArgumentException {
         return path;
     }
 
-    /** Where in {@link #path()}, as a char index. */
+    /** The position of the error in {@link #path()}, as a char index. */
     public int position() {
         return position;
     }

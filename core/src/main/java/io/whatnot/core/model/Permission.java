@@ -9,25 +9,25 @@ import java.util.stream.Collectors;
 /**
  * One rule of a role: allows rights, or denies them, at a path and everywhere below it.
  *
- * <p>What no permission allows is denied. Of several that speak of the same right, namespace and path the one with the longest path
- * decides, and of two with the same path the one that denies.
+ * <p>Access is denied by default. If several permissions match a right, namespace and path, the permission with the
+ * longest path wins. If the paths are equal, deny wins.
  *
  * @param allowed whether it allows the rights, or denies them
- * @param rights which; at least one
- * @param namespaces the name of a namespace, or the beginning of a name and {@code *}, for all that begin so
- * @param path where it begins to hold
+ * @param rights the rights; at least one
+ * @param namespaces a namespace name, or a prefix followed by {@code *} to match all names with that prefix
+ * @param path the root of the subtree that the permission applies to
  */
 public record Permission(boolean allowed, Set<Right> rights, String namespaces, AbsolutePath path) {
     /** Allows everything, everywhere. */
     public static final Permission EVERYTHING =
             new Permission(true, EnumSet.allOf(Right.class), "*", AbsolutePath.ROOT);
 
-    /** Allows rights at a path and below it, in the namespaces of that name or that beginning. */
+    /** Allows rights at a path and below it, in the matching namespaces. */
     public static Permission allow(String namespaces, String path, Right... rights) {
         return new Permission(true, Set.of(rights), namespaces, AbsolutePath.parse(path));
     }
 
-    /** Denies them there. */
+    /** Denies rights at a path and below it, in the matching namespaces. */
     public static Permission deny(String namespaces, String path, Right... rights) {
         return new Permission(false, Set.of(rights), namespaces, AbsolutePath.parse(path));
     }
@@ -51,7 +51,7 @@ public record Permission(boolean allowed, Set<Right> rights, String namespaces, 
         }
     }
 
-    /** Whether it speaks of a namespace. */
+    /** Whether this permission applies to the namespace. */
     public boolean isAbout(String namespace) {
         int last = namespaces.length() - 1;
         return namespaces.charAt(last) == '*'
@@ -59,7 +59,7 @@ public record Permission(boolean allowed, Set<Right> rights, String namespaces, 
                 : namespace.equals(namespaces);
     }
 
-    /** Whether it speaks of all namespaces and paths. */
+    /** Whether this permission applies to all namespaces and paths. */
     public boolean isAboutEverything() {
         return namespaces.equals("*") && path.isRoot();
     }

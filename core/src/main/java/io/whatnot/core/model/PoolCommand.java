@@ -1,8 +1,8 @@
 package io.whatnot.core.model;
 
 /**
- * Commands about semaphore pools. They are changes like those of elements: another owner's lock on the path, or with a pool
- * that serves everything below on anything there, forbids them. Claims are made by {@link LeaseCommand.Acquire}.
+ * Commands that manage semaphore pools. Like element changes, they fail if another owner holds a lock on the path. For
+ * a prefix pool, locks below the path also count. To claim slots, use {@link LeaseCommand.Acquire}.
  */
 public sealed interface PoolCommand extends Command {
     @Override
@@ -10,25 +10,25 @@ public sealed interface PoolCommand extends Command {
         return FeatureLevel.SEMAPHORE_POOLS;
     }
 
-    /** The namespace it is about. */
+    /** The namespace of the pool. */
     String namespace();
 
-    /** Where the pool is. */
+    /** The path of the pool. */
     AbsolutePath path();
 
-    /** The lease under which it is made, of the same session; 0 for none. */
+    /** The lease that protects this command, in the same session; 0 for none. */
     long lease();
 
     /**
-     * Makes a pool. POOL_EXISTS if there is one at the path, unless it is to be purged: then its claims end with cause ADMIN,
-     * and those who wait go on waiting for the new one, in their order; but for those who want more than it has, who are
-     * told CLAIM_TOO_LARGE.
+     * Creates a pool. Fails with POOL_EXISTS if the path has a pool, unless {@code purge} is set. A purge ends the old
+     * pool's claims with cause ADMIN, and moves its waiting requests to the new pool, in order. Requests for more slots
+     * than the new pool has fail with CLAIM_TOO_LARGE.
      *
-     * @param namespace where
-     * @param path where in it; no element need be there
+     * @param namespace the namespace
+     * @param path the path of the pool; no element has to exist there
      * @param size how many slots it has
      * @param prefix whether it also serves every path below that has no nearer pool
-     * @param purge whether it replaces the one that is there
+     * @param purge whether to replace an existing pool
      * @param lease see {@link PoolCommand#lease()}
      */
     record Create(String namespace, AbsolutePath path, long size, boolean prefix, boolean purge, long lease)
@@ -41,11 +41,11 @@ public sealed interface PoolCommand extends Command {
     }
 
     /**
-     * Gives a pool another size. NO_SUCH_POOL if there is none at the path. Claims that are held stay, and while they are
-     * more than the pool has nothing is granted; those who wait for more than it has are told CLAIM_TOO_LARGE.
+     * Resizes a pool. Fails with NO_SUCH_POOL if the path has no pool. Held claims stay, and the pool grants nothing
+     * while they exceed its size. Waiting requests that exceed the new size fail with CLAIM_TOO_LARGE.
      *
-     * @param namespace where
-     * @param path where in it
+     * @param namespace the namespace
+     * @param path the path in the namespace
      * @param size how many slots it has from now on
      * @param lease see {@link PoolCommand#lease()}
      */
@@ -58,11 +58,11 @@ public sealed interface PoolCommand extends Command {
     }
 
     /**
-     * Takes a pool away. NO_SUCH_POOL if there is none at the path. Its claims end with cause ADMIN, and those who wait are
-     * told NO_SUCH_POOL.
+     * Removes a pool. Fails with NO_SUCH_POOL if the path has no pool. The pool's claims end with cause ADMIN, and its
+     * waiting requests fail with NO_SUCH_POOL.
      *
-     * @param namespace where
-     * @param path where in it
+     * @param namespace the namespace
+     * @param path the path in the namespace
      * @param lease see {@link PoolCommand#lease()}
      */
     record Remove(String namespace, AbsolutePath path, long lease) implements PoolCommand {

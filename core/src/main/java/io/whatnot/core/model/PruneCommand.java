@@ -1,8 +1,8 @@
 package io.whatnot.core.model;
 
 /**
- * Commands about pruning: which elements are removed when nobody has had to do with them for a while, and that somebody
- * still has. From {@link FeatureLevel#PRUNING} on.
+ * Commands that control pruning, the removal of idle elements. They set policies and mark elements as active. They
+ * require {@link FeatureLevel#PRUNING}.
  */
 public sealed interface PruneCommand extends Command {
     @Override
@@ -13,27 +13,27 @@ public sealed interface PruneCommand extends Command {
     /** The shortest time after which elements may be pruned: a second. */
     long IDLE_AFTER_MILLIS_MIN = 1_000;
 
-    /** The longest: 366 days. */
+    /** The longest idle time that a policy may specify: 366 days. */
     long IDLE_AFTER_MILLIS_MAX = 366L * 24 * 3600 * 1000;
 
     /** How many policies a namespace may have. */
     int POLICIES_MAX = 1_000;
 
-    /** The namespace it is about. */
+    /** The namespace that the command applies to. */
     String namespace();
 
-    /** The path it is about. */
+    /** The path that the command applies to. */
     AbsolutePath path();
 
     /**
-     * Gives a path a policy, which holds for it and for everything below that has no nearer one. One that is there already
-     * is replaced. It is a change of all that is below: another owner's lock on any of that forbids it.
+     * Sets or replaces the policy of a path. It applies to the path and to all descendants without a nearer policy.
+     * This counts as a change of the whole subtree, so it fails if another owner holds a lock on any part of it.
      *
-     * @param namespace where
-     * @param path where in it; no element need be there, and the policy stays when one goes
+     * @param namespace the namespace
+     * @param path the path; no element has to exist there, and deleting the element keeps the policy
      * @param idleAfterMillis how long elements are idle before they are removed; 0 for never
      * @param retainValues whether elements that hold a value stay
-     * @param lease the lease under which it is done, of the same session; 0 for none
+     * @param lease the lease that protects this command, in the same session; 0 for none
      */
     record SetPolicy(String namespace, AbsolutePath path, long idleAfterMillis, boolean retainValues, long lease)
             implements PruneCommand {
@@ -52,19 +52,19 @@ public sealed interface PruneCommand extends Command {
             }
         }
 
-        /** Whether nothing is pruned where it holds. */
+        /** Whether this policy disables pruning. */
         public boolean never() {
             return idleAfterMillis == 0;
         }
     }
 
     /**
-     * Takes the policy of a path away, so that the one above holds again, if there is one. Where there is none this does
-     * nothing.
+     * Removes the policy of a path, so that the nearest policy above it applies, if any. Does nothing if the path has
+     * no policy.
      *
-     * @param namespace where
-     * @param path where in it
-     * @param lease the lease under which it is done, of the same session; 0 for none
+     * @param namespace the namespace
+     * @param path the path in the namespace
+     * @param lease the lease that protects this command, in the same session; 0 for none
      */
     record RemovePolicy(String namespace, AbsolutePath path, long lease) implements PruneCommand {
         public RemovePolicy {
@@ -74,11 +74,11 @@ public sealed interface PruneCommand extends Command {
     }
 
     /**
-     * Says that somebody still has to do with an element: it, and what it lies below, are idle from now on only.
-     * NO_SUCH_ELEMENT if it is not registered. It changes nothing of the element, so no lock forbids it.
+     * Resets the idle time of an element and its ancestors. Fails with NO_SUCH_ELEMENT if the element is not
+     * registered. A touch does not change the element, so locks do not block it.
      *
-     * @param namespace where
-     * @param path which
+     * @param namespace the namespace
+     * @param path the path of the element
      */
     record Touch(String namespace, AbsolutePath path) implements PruneCommand {
         public Touch {

@@ -1,13 +1,13 @@
 package io.whatnot.core.model;
 
 /**
- * The pruning policy in force for an element, as its description shows it.
+ * The effective pruning policy of an element.
  *
- * @param policy the path that has the policy: the element's own, or the nearest above it that has one
+ * @param policy the path of the policy: the element itself, or its nearest ancestor with a policy
  * @param idleAfterMillis how long the element is idle before it is removed; 0 for never
  * @param retainValues whether it stays while it holds a value
- * @param idleMillis how long it was idle when the answering node last applied an entry: never more than cluster time has
- *     passed since the policy was set
+ * @param idleMillis the element's idle time when the answering node last applied an entry; at most the cluster time
+ *     elapsed since the policy was set
  */
 public record PruneView(AbsolutePath policy, long idleAfterMillis, boolean retainValues, long idleMillis) {
     public PruneView {

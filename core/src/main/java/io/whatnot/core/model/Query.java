@@ -2,16 +2,16 @@ package io.whatnot.core.model;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a client may ask to read. Reads change nothing, wait for no lock, and are answered from one revision. */
+/** A read request. Reads change nothing, wait for no lock, and are answered from one revision. */
 public sealed interface Query {
-    /** The most elements of a page. */
+    /** The maximum number of elements in a page. */
     int PAGE_MAX = 1_000;
 
     /**
      * One element: {@link Result.Found}.
      *
-     * @param namespace where
-     * @param path which
+     * @param namespace the namespace
+     * @param path the path of the element
      */
     record Get(String namespace, AbsolutePath path) implements Query {
         public Get {
@@ -22,8 +22,8 @@ public sealed interface Query {
     /**
      * The deepest registered element on the way from the root to the path: {@link Result.Found}, never empty.
      *
-     * @param namespace where
-     * @param path the way
+     * @param namespace the namespace
+     * @param path the path to look up
      */
     record Closest(String namespace, AbsolutePath path) implements Query {
         public Closest {
@@ -33,14 +33,15 @@ public sealed interface Query {
 
     /**
      * A page of the registered elements below a path, in the order of paths: {@link Result.Page}. All pages of a listing
-     * are from one revision: the first asks for view 0, the others for the view the first was given, on the same node.
+     * are from one revision. Request the first page with view 0, and the others with the returned view, on the same
+     * node.
      *
-     * @param namespace where
-     * @param path what is listed lies below it
+     * @param namespace the namespace
+     * @param path the path whose children or descendants are listed
      * @param recursive everything below, or only the children
-     * @param values whether values are told; else they are {@link Value#NONE}
-     * @param after the path the last page ended with; {@code path} itself for the first
-     * @param limit the most elements of the page, 1 to 1,000; large values make it shorter
+     * @param values whether to return values; otherwise they are {@link Value#NONE}
+     * @param after the last path of the previous page; {@code path} itself for the first page
+     * @param limit the maximum page size, 1 to 1,000; large values shorten the page
      * @param view 0, or the view of the listing's first page
      */
     record List(
@@ -65,13 +66,13 @@ public sealed interface Query {
     record Namespaces() implements Query {}
 
     /**
-     * The leases and the waiting requests that have to do with a path, also those of the pool that serves it:
+     * The leases and waiting requests that affect a path, including those of the pool that serves it:
      * {@link Result.Locks}.
      *
-     * @param namespace where
+     * @param namespace the namespace
      * @param path the path
-     * @param scope those that overlap the element alone, or anything at or below it
-     * @param limit the most of either kind, 1 to 1,000; long paths make it fewer
+     * @param scope whether to match locks that overlap the element only, or any part of its subtree
+     * @param limit the maximum number of leases, and of waiting requests, 1 to 1,000; long paths reduce it
      */
     record Locks(String namespace, AbsolutePath path, Scope scope, int limit) implements Query {
         public Locks {
@@ -81,11 +82,11 @@ public sealed interface Query {
     }
 
     /**
-     * The pool that serves a path, its claims and who waits for it: {@link Result.Pool}, empty if none does.
+     * The pool that serves a path, with its claims and waiting requests: {@link Result.Pool}, empty if there is none.
      *
-     * @param namespace where
+     * @param namespace the namespace
      * @param path the path
-     * @param limit the most claims, and the most of those who wait, 1 to 1,000; long paths make it fewer
+     * @param limit the maximum number of claims, and of waiting requests, 1 to 1,000; long paths reduce it
      */
     record Pool(String namespace, AbsolutePath path, int limit) implements Query {
         public Pool {
@@ -95,11 +96,10 @@ public sealed interface Query {
     }
 
     /**
-     * The sessions, in the order in which they were opened: {@link Result.Sessions}. Each page is of its own revision. For
-     * administrators.
+     * The sessions, oldest first: {@link Result.Sessions}. Pages may have different revisions. For administrators.
      *
      * @param after the session that the last page ended with; 0 for the first
-     * @param limit the most sessions of the page, 1 to 1,000; long names make it shorter
+     * @param limit the maximum page size, 1 to 1,000; long names shorten the page
      */
     record Sessions(long after, int limit) implements Query {
         public Sessions {
@@ -109,11 +109,11 @@ public sealed interface Query {
     }
 
     /**
-     * The pools of a namespace, in the order of paths, by their numbers: {@link Result.Pools}. Each page is of its own revision.
+     * Summaries of a namespace's pools, sorted by path: {@link Result.Pools}. Pages may have different revisions.
      *
-     * @param namespace where
+     * @param namespace the namespace
      * @param after the path that the last page ended with; null for the first page
-     * @param limit the most pools of the page, 1 to 1,000; long paths make it shorter
+     * @param limit the maximum page size, 1 to 1,000; long paths shorten the page
      */
     record Pools(String namespace, @Nullable AbsolutePath after, int limit) implements Query {
         public Pools {
@@ -126,9 +126,9 @@ public sealed interface Query {
      * What a session holds and waits for, in all namespaces: {@link Result.SessionTrace}. INVALID_ARGUMENT if there is no such
      * session.
      *
-     * @param session which
+     * @param session the session id
      * @param after the request that the last page ended with; 0 for the first
-     * @param limit the most leases and waiting requests of the page, 1 to 1,000; long paths make it shorter
+     * @param limit the maximum page size, 1 to 1,000; long paths shorten the page
      */
     record SessionTrace(long session, long after, int limit) implements Query {
         public SessionTrace {
@@ -139,11 +139,11 @@ public sealed interface Query {
     }
 
     /**
-     * The pruning policies of a namespace, in the order of paths: {@link Result.PrunePolicies}. Each page is of its own revision.
+     * A namespace's pruning policies, sorted by path: {@link Result.PrunePolicies}. Pages may have different revisions.
      *
-     * @param namespace where
+     * @param namespace the namespace
      * @param after the path that the last page ended with; null for the first page
-     * @param limit the most policies of the page, 1 to 1,000; long paths make it shorter
+     * @param limit the maximum page size, 1 to 1,000; long paths shorten the page
      */
     record PrunePolicies(String namespace, @Nullable AbsolutePath after, int limit) implements Query {
         public PrunePolicies {
@@ -155,14 +155,14 @@ public sealed interface Query {
     /** The settings of the cluster, and how much of each limit is used: {@link Result.Settings}. */
     record Settings() implements Query {}
 
-    /** Who asks, as the cluster sees him: {@link Result.Identity}. Everybody may. */
+    /** The caller's identity as the cluster sees it: {@link Result.Identity}. Needs no permission. */
     record WhoAmI() implements Query {}
 
     /**
      * The users, by name: {@link Result.Users}. For administrators.
      *
      * @param after the name that the last page ended with; empty for the first
-     * @param limit the most users of the page, 1 to 1,000
+     * @param limit the maximum page size, 1 to 1,000
      */
     record Users(String after, int limit) implements Query {
         public Users {
@@ -175,7 +175,7 @@ public sealed interface Query {
      * The roles, by name: {@link Result.Roles}. For administrators.
      *
      * @param after the name that the last page ended with; empty for the first
-     * @param limit the most roles of the page, 1 to 1,000; long paths make it shorter
+     * @param limit the maximum page size, 1 to 1,000; long paths shorten the page
      */
     record Roles(String after, int limit) implements Query {
         public Roles {
@@ -185,13 +185,14 @@ public sealed interface Query {
     }
 
     /**
-     * Whether a user may do something, and which permission decides: {@link Result.Decision}. For the user himself, and for administrators.
+     * Whether a user has a right, and which permission decides: {@link Result.Decision}. Only administrators may ask
+     * about other users.
      *
-     * @param user whom; empty for who asks
-     * @param right what
-     * @param namespace where
-     * @param path where in it
-     * @param below whether it is also about everything below, as with a lock of a prefix
+     * @param user the user name; empty for the caller
+     * @param right the right to check
+     * @param namespace the namespace
+     * @param path the path in the namespace
+     * @param below whether to check all descendants too, as for a prefix lock
      */
     record Explain(String user, Right right, String namespace, AbsolutePath path, boolean below) implements Query {
         public Explain {

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * Durations as people read them, in messages, logs and listings: "250 ms", "1.5 s", "3 min 20 s", "23 h 59 min", "2 d 4 h".
- * At most two units; what is smaller is cut off, never rounded up. The same in every locale.
+ * Shows at most two units, and truncates the rest instead of rounding up. The format is the same in every locale.
  */
 public final class ReadableDuration {
     private static final long SECOND = 1_000;
@@ -23,7 +23,7 @@ public final class ReadableDuration {
         return ofMillis(duration.compareTo(LONGEST) > 0 ? Long.MAX_VALUE : duration.toMillis());
     }
 
-    /** The text for so many milliseconds. */
+    /** The text for a duration in milliseconds. */
     public static String ofMillis(long millis) {
         if (millis < 0) {
             return "-" + ofMillis(millis == Long.MIN_VALUE ? Long.MAX_VALUE : -millis);

@@ -4,10 +4,10 @@ import io.whatnot.core.model.PathException.Rule;
 import java.util.List;
 
 /**
- * A way down from some element: {@code a/b}, or nothing at all ({@link #SELF}). Immutable; sorts section by section.
+ * A path relative to an element: {@code a/b}, or the empty path ({@link #SELF}). Immutable; sorts section by section.
  */
 public final class RelativePath implements Comparable<RelativePath> {
-    /** The way from an element to itself: no sections, the empty text. */
+    /** The path from an element to itself. It has no sections, and its text is empty. */
     public static final RelativePath SELF = new RelativePath(List.of());
 
     private final List<String> sections;
@@ -18,7 +18,7 @@ public final class RelativePath implements Comparable<RelativePath> {
 
     /** Reads {@code a/b/c}.
      *
-     * @throws PathException if a rule is broken; the empty text is one, {@link #SELF} is never parsed */
+     * @throws PathException if the text breaks a rule or is empty; parsing never returns {@link #SELF} */
     public static RelativePath parse(String text) {
         if (text.startsWith("/")) {
             throw new PathException(Rule.RELATIVE_STARTS_WITHOUT_SLASH, text, 0);
@@ -40,9 +40,9 @@ public final class RelativePath implements Comparable<RelativePath> {
         return sections.size();
     }
 
-    /** This way and then that one.
+    /** Appends another relative path to this path.
      *
-     * @throws PathException if the whole breaks a rule of depth or length */
+     * @throws PathException if the resulting path is too deep or too long */
     public RelativePath resolve(RelativePath below) {
         if (below.sections.isEmpty() || sections.isEmpty()) {
             return sections.isEmpty() ? below : this;

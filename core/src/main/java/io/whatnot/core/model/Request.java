@@ -3,21 +3,21 @@ package io.whatnot.core.model;
 import java.util.List;
 
 /**
- * A command as a client sends it, with what makes it take effect once however often it is sent.
+ * A client's command, with the metadata that makes it take effect only once, even if the client resends it.
  *
- * @param session the session; 0 with {@link SessionCommand.Open} and a {@link ClusterCommand} alone
- * @param sequence its number in the session, from 1 up, a new one for each command; 0 for one whose answer need not be
- *     kept because doing it twice does no harm (those without a
- *     session, and heartbeats)
- * @param mark the lowest sequence that the client still waits for an answer to; answers below it are forgotten
- * @param ended leases and waits of whose end the client knows; what is kept of them is forgotten
- * @param owner who, inside the session, this is for; the empty text for an owner of its own
+ * @param session the session; 0 only if the command needs none, like {@link SessionCommand.Open} or a
+ *     {@link ClusterCommand}
+ * @param sequence the command's unique number in the session, starting at 1; 0 for commands that are safe to repeat,
+ *     whose answers are not stored (heartbeats, and commands without a session)
+ * @param mark the lowest sequence that the client has no answer to; the cluster discards the answers below it
+ * @param ended the leases and waits whose end the client acknowledges; the cluster discards their records
+ * @param owner the owner within the session; empty if the request is its own owner
  * @param command what to do
  */
 public record Request(long session, long sequence, long mark, List<Long> ended, String owner, Command command) {
     /** The longest owner label, in characters. */
     public static final int OWNER_MAX = 128;
-    /** The most ends that one request may acknowledge. */
+    /** The maximum number of ended leases and waits that one request may acknowledge. */
     public static final int ENDED_MAX = 10_000;
 
     public Request {

@@ -5,14 +5,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** What a request is answered with. A refusal is an answer like any other: all nodes compute the same. */
+/** The answer to a request. A refusal is a result like any other: all nodes compute the same result. */
 public sealed interface Result {
     /**
-     * It was not done, and has no effect.
+     * The request was refused and has no effect.
      *
-     * @param code why
-     * @param message the same for people: names the input, the rule and the way out
-     * @param detail what programs may want to know besides
+     * @param code the error code
+     * @param message a human-readable message that names the input, the rule and the remedy
+     * @param detail additional information for programs
      */
     record Refused(ErrorCode code, String message, Detail detail) implements Result {
         /** A refusal without details. */
@@ -23,17 +23,17 @@ public sealed interface Result {
 
     /** What a refusal carries besides its code. */
     sealed interface Detail {
-        /** Nothing. */
+        /** No details. */
         Detail NONE = new Nothing();
 
-        /** Nothing; see {@link #NONE}. */
+        /** No details; see {@link #NONE}. */
         record Nothing() implements Detail {}
 
         /**
-         * Of LOCKED, LOCK_TIMEOUT and their like: what is in the way.
+         * For LOCKED, LOCK_TIMEOUT and similar errors: the leases and requests that block the request.
          *
-         * @param position the place in line, from 1; 0 where there is no line
-         * @param blockers the first few
+         * @param position the position in the queue, starting at 1; 0 if there is no queue
+         * @param blockers the first few blocking leases and requests
          */
         record Blocked(long position, List<Blocker> blockers) implements Detail {
             public Blocked {
@@ -42,10 +42,11 @@ public sealed interface Result {
         }
 
         /**
-         * Of DEADLOCK: who waits for whom.
+         * For DEADLOCK: the cycle of owners that wait for each other.
          *
-         * @param length how many wait for each other
-         * @param cycle the first few, from the request that failed; the owner of each lease asks for the next
+         * @param length the length of the cycle
+         * @param cycle the first few waits, starting with the failed request; the owner of each lease made the next
+         *     request
          */
         record Deadlock(int length, List<Wait> cycle) implements Detail {
             public Deadlock {
@@ -54,54 +55,54 @@ public sealed interface Result {
         }
 
         /**
-         * One of those who wait for each other.
+         * One edge of a deadlock cycle.
          *
-         * @param request what it asks for
-         * @param held what is in its way
+         * @param request the waiting request
+         * @param held the lease that blocks it
          */
         record Wait(Blocker request, Blocker held) {}
 
         /**
-         * Of CONDITION_FAILED and ELEMENT_EXISTS: what is there.
+         * For CONDITION_FAILED and ELEMENT_EXISTS: the current state of the element.
          *
          * @param version the element's version; 0 if there is none
-         * @param modRevision its last change
+         * @param modRevision the revision of its last change
          */
         record Present(long version, Revision modRevision) implements Detail {}
 
         /**
-         * Of LEASE_LOST and SESSION_EXPIRED: why it ended.
+         * For LEASE_LOST and SESSION_EXPIRED: why the lease or session ended.
          *
          * @param cause the cause
          */
         record Ended(Cause cause) implements Detail {}
 
         /**
-         * Of COMPACTED: how far back the node remembers.
+         * For COMPACTED: the start of the node's event history.
          *
          * @param revision a watch may start after this revision or any later one
          */
         record Oldest(Revision revision) implements Detail {}
 
         /**
-         * Of RATE_LIMITED and RECOVERING: when to try again.
+         * For RATE_LIMITED and RECOVERING: when to retry.
          *
-         * @param millis in so many milliseconds
+         * @param millis the time to wait, in milliseconds
          */
         record RetryAfter(long millis) implements Detail {}
     }
 
     /**
-     * It is done.
+     * The command succeeded.
      *
-     * @param revision the revision it took, or the one it found everything done at
+     * @param revision the revision of the change, or the current revision if nothing changed
      */
     record Done(Revision revision) implements Result {}
 
     /**
      * The element was written.
      *
-     * @param revision when
+     * @param revision the revision of the change
      * @param version the element's version now
      */
     record Written(Revision revision, long version) implements Result {}
@@ -109,34 +110,34 @@ public sealed interface Result {
     /**
      * An element was registered under a name of the cluster's choice.
      *
-     * @param revision when
-     * @param path where
+     * @param revision the revision of the change
+     * @param path the path of the element
      */
     record Registered(Revision revision, AbsolutePath path) implements Result {}
 
     /**
      * Elements were deleted.
      *
-     * @param revision when
-     * @param count how many
+     * @param revision the revision of the change
+     * @param count the number of deleted elements
      */
     record Deleted(Revision revision, long count) implements Result {}
 
     /**
      * A transaction was carried out.
      *
-     * @param revision the revision it took, or the one it found everything done at
-     * @param succeeded whether its compares held: then the results are those of {@code then}, else of {@code otherwise}
-     * @param results of each operation, in their order
+     * @param revision the revision of the change, or the current revision if nothing changed
+     * @param succeeded true if all compares matched and {@code then} ran; false if {@code otherwise} ran
+     * @param results the result of each operation, in order
      */
     record Transacted(Revision revision, boolean succeeded, List<Result> results) implements Result {
         public Transacted {
             results = List.copyOf(results);
         }
 
-        /** The result of an operation, counted from 0, of the kind that such operations have.
+        /** The result of the operation at an index (starting at 0), cast to the given type.
          *
-         * @throws ClassCastException if it is of another */
+         * @throws ClassCastException if the result has another type */
         public <R extends Result> R result(int operation, Class<R> kind) {
             return kind.cast(results.get(operation));
         }
@@ -145,24 +146,24 @@ public sealed interface Result {
     /**
      * The session is open.
      *
-     * @param session its id
-     * @param deadlineMillis the cluster time it ends at, unless a heartbeat comes before
+     * @param session the session id
+     * @param deadlineMillis the cluster time at which the session expires without a heartbeat
      */
     record Opened(long session, long deadlineMillis) implements Result {}
 
     /**
      * The session's deadline was moved.
      *
-     * @param deadlineMillis the cluster time it ends at now
-     * @param revision of the latest change before; whoever is told knows that nodes are to get there
+     * @param deadlineMillis the new deadline, in cluster time
+     * @param revision the latest revision before the heartbeat; the client can expect nodes to reach it
      */
     record Alive(long deadlineMillis, Revision revision) implements Result {}
 
     /**
-     * The session goes on in the present epoch.
+     * The session continues in the current epoch.
      *
-     * @param deadlineMillis the cluster time it ends at, unless a heartbeat comes before
-     * @param leases what has become of each lease that was named, in their order
+     * @param deadlineMillis the cluster time at which the session expires without a heartbeat
+     * @param leases the outcome for each lease, in request order
      */
     record Reclaimed(long deadlineMillis, List<ReclaimedLease> leases) implements Result {
         public Reclaimed {
@@ -171,39 +172,39 @@ public sealed interface Result {
     }
 
     /**
-     * What has become of a lease that was reclaimed.
+     * The outcome of reclaiming a lease.
      *
-     * @param sequence the request that asked for it
-     * @param held whether it is held, with the token it had; else it is lost
-     * @param deadlineMillis the cluster time it ends at; 0: with its session, or it is lost
+     * @param sequence the sequence of the request that acquired the lease
+     * @param held true if the lease is still held, with the same token; false if it is lost
+     * @param deadlineMillis the deadline, in cluster time; 0 if the lease ends with its session or is lost
      */
     record ReclaimedLease(long sequence, boolean held, long deadlineMillis) {}
 
     /**
      * The lease is held.
      *
-     * @param id its name
+     * @param id the lease id
      * @param token its fencing token
-     * @param deadlineMillis the cluster time it ends at; 0: with its session
-     * @param pool of a claim, the pool it is served by; else null
+     * @param deadlineMillis the deadline, in cluster time; 0 if the lease ends with its session
+     * @param pool for a claim, the pool that serves it; otherwise null
      */
     record Granted(
             LeaseId id,
             Token token,
             long deadlineMillis,
             @Nullable AbsolutePath pool) implements Result {
-        /** A lock is held. */
+        /** Creates the result for a granted lock. */
         public Granted(LeaseId id, Token token, long deadlineMillis) {
             this(id, token, deadlineMillis, null);
         }
     }
 
     /**
-     * The request waits. It is answered for good when it is granted or given up.
+     * The request is queued. The final answer follows when it is granted or stops waiting.
      *
-     * @param id its name
-     * @param position its place in line: one more than the earlier requests that are in its way
-     * @param blockers the first few of what is in its way
+     * @param id the request id
+     * @param position the position in the queue: the number of earlier requests that block it, plus one
+     * @param blockers the first few blocking leases and requests
      */
     record Queued(LeaseId id, long position, List<Blocker> blockers) implements Result {
         public Queued {
@@ -214,14 +215,14 @@ public sealed interface Result {
     /**
      * The lease's deadline was moved.
      *
-     * @param deadlineMillis the cluster time it ends at now; 0: with its session, as it always did
+     * @param deadlineMillis the deadline, in cluster time; 0 if the lease ends with its session
      */
     record Renewed(long deadlineMillis) implements Result {}
 
     /**
      * One element, or none.
      *
-     * @param revision what the answer is true of
+     * @param revision the revision at which the answer was read
      * @param element the element, if it is registered
      */
     record Found(Revision revision, Optional<ElementView> element) implements Result {}
@@ -229,10 +230,10 @@ public sealed interface Result {
     /**
      * A page of a listing.
      *
-     * @param revision what the whole listing is true of
+     * @param revision the revision at which the whole listing is read
      * @param elements in the order of paths
      * @param more whether there is another page
-     * @param view the view to ask the next page of
+     * @param view the view to pass when requesting the next page
      */
     record Page(Revision revision, List<ElementView> elements, boolean more, long view) implements Result {
         public Page {
@@ -243,7 +244,7 @@ public sealed interface Result {
     /**
      * All namespaces.
      *
-     * @param revision what the answer is true of
+     * @param revision the revision at which the answer was read
      * @param namespaces in the order of names
      */
     record Namespaces(Revision revision, List<NamespaceView> namespaces) implements Result {
@@ -257,19 +258,20 @@ public sealed interface Result {
      *
      * @param name its name
      * @param createRevision when it was made
-     * @param elements how many are registered in it, the root among them
-     * @param deadlockBreak whether deadlocks in it are cut
+     * @param elements the number of registered elements, including the root
+     * @param deadlockBreak whether deadlock breaking is on
      */
     record NamespaceView(String name, Revision createRevision, long elements, boolean deadlockBreak) {}
 
     /**
-     * The leases and waiting requests that have to do with a path.
+     * The leases and waiting requests that affect a path.
      *
-     * @param revision what the answer is true of
-     * @param timeMillis the cluster time then, to compare with {@link Blocker#sinceMillis}; 0 if a node of an older version answered
+     * @param revision the revision at which the answer was read
+     * @param timeMillis the cluster time of the answer, to compare with {@link Blocker#sinceMillis}; 0 if a node of an
+     *     older version answered
      * @param held leases, from the root down, then claims
      * @param waiting requests, in the order of their arrival
-     * @param more whether there are others of either kind, for which there was no room
+     * @param more whether either list was truncated
      */
     record Locks(Revision revision, long timeMillis, List<Blocker> held, List<Waiting> waiting, boolean more)
             implements Result {
@@ -282,7 +284,7 @@ public sealed interface Result {
     /**
      * The sessions of the cluster, or a page of them.
      *
-     * @param revision what the page is true of
+     * @param revision the revision at which the page was read
      * @param sessions in the order in which they were opened
      * @param more whether there is another page
      */
@@ -293,11 +295,11 @@ public sealed interface Result {
     }
 
     /**
-     * A session by its numbers.
+     * A summary of a session.
      *
-     * @param session whose it is
+     * @param session the session and its client
      * @param ttlMillis how long it lives without a heartbeat
-     * @param remainingMillis until it ends, unless a heartbeat comes before
+     * @param remainingMillis the time until the session expires without a heartbeat
      * @param leases how many leases it holds, locks and claims
      * @param waiting how many of its requests wait
      * @param ephemerals how many elements end with it
@@ -308,11 +310,12 @@ public sealed interface Result {
     /**
      * What a session holds and waits for, or a page of it.
      *
-     * @param revision what the page is true of
-     * @param timeMillis the cluster time then, to compare with {@link Blocker#sinceMillis}; 0 if a node of an older version answered
-     * @param session whose it is
+     * @param revision the revision at which the page was read
+     * @param timeMillis the cluster time of the answer, to compare with {@link Blocker#sinceMillis}; 0 if a node of an
+     *     older version answered
+     * @param session the session and its client
      * @param ttlMillis how long the session lives without a heartbeat
-     * @param remainingMillis until it ends, unless a heartbeat comes before
+     * @param remainingMillis the time until the session expires without a heartbeat
      * @param requests its leases, claims and waiting requests, by sequence
      * @param more whether there is another page
      */
@@ -331,13 +334,13 @@ public sealed interface Result {
     }
 
     /**
-     * What a session holds or waits for.
+     * A lease or a waiting request of a session.
      *
-     * @param namespace where
-     * @param targets all of it
-     * @param request a lease, or a request that waits, which {@link Blocker#waiting} tells; with the first target
-     * @param position of one that waits, its place in line, from 1; else 0
-     * @param blockers of one that waits, the first few of what is in its way
+     * @param namespace the namespace
+     * @param targets all targets
+     * @param request the lease or waiting request (see {@link Blocker#waiting}), with its first target
+     * @param position for a waiting request, its position in the queue, starting at 1; otherwise 0
+     * @param blockers for a waiting request, the first few blocking leases and requests
      */
     record Traced(String namespace, List<Target> targets, Blocker request, long position, List<Blocker> blockers) {
         public Traced {
@@ -349,7 +352,7 @@ public sealed interface Result {
     /**
      * The pruning policies of a namespace, or a page of them.
      *
-     * @param revision what the page is true of
+     * @param revision the revision at which the page was read
      * @param policies in the order of paths
      * @param more whether there is another page
      */
@@ -362,12 +365,12 @@ public sealed interface Result {
     /**
      * A pruning policy.
      *
-     * @param path which has it
+     * @param path the path of the policy
      * @param idleAfterMillis how long elements there and below are idle before they are removed; 0 for never
-     * @param retainValues whether those that hold a value stay
+     * @param retainValues whether elements with a value are kept
      */
     record PolicyView(AbsolutePath path, long idleAfterMillis, boolean retainValues) {
-        /** Whether nothing is pruned where it holds. */
+        /** Whether this policy disables pruning. */
         public boolean never() {
             return idleAfterMillis == 0;
         }
@@ -376,10 +379,10 @@ public sealed interface Result {
     /**
      * A semaphore pool, if one serves the path.
      *
-     * @param revision what the answer is true of
+     * @param revision the revision at which the answer was read
      * @param pool the pool
-     * @param held its claims, by id, the first few
-     * @param waiting who waits for it, in line, the first few
+     * @param held the first few claims, sorted by id
+     * @param waiting the first few waiting requests, in queue order
      */
     record Pool(Revision revision, Optional<PoolView> pool, List<Blocker> held, List<Waiting> waiting)
             implements Result {
@@ -392,7 +395,7 @@ public sealed interface Result {
     /**
      * The pools of a namespace, or a page of them.
      *
-     * @param revision what the page is true of
+     * @param revision the revision at which the page was read
      * @param pools in the order of paths
      * @param more whether there is another page
      */
@@ -403,23 +406,23 @@ public sealed interface Result {
     }
 
     /**
-     * A pool by its numbers.
+     * A summary of a pool.
      *
-     * @param path where it is
+     * @param path the path of the pool
      * @param size how many slots it has
-     * @param prefix whether it also serves what is below and has no nearer one
-     * @param used how many slots are claimed; more than it has after it was made smaller, until enough claims have ended
+     * @param prefix whether it also serves descendants that have no nearer pool
+     * @param used the number of claimed slots; can exceed the size after the pool shrinks, until enough claims end
      * @param claims how many claims are held
      * @param waiting how many claims wait
      */
     record PoolView(AbsolutePath path, long size, boolean prefix, long used, long claims, long waiting) {}
 
     /**
-     * A request that waits, and what for.
+     * A waiting request and its blockers.
      *
      * @param request the request
-     * @param position its place in line, from 1
-     * @param blockers the first few of what is in its way
+     * @param position the position in the queue, starting at 1
+     * @param blockers the first few blocking leases and requests
      */
     record Waiting(Blocker request, long position, List<Blocker> blockers) {
         public Waiting {
@@ -430,7 +433,7 @@ public sealed interface Result {
     /**
      * The settings of the cluster.
      *
-     * @param revision what the answer is true of
+     * @param revision the revision at which the answer was read
      * @param settings all of them, in a fixed order
      */
     record Settings(Revision revision, List<SettingView> settings) implements Result {
@@ -443,22 +446,21 @@ public sealed interface Result {
      * A setting.
      *
      * @param name its name
-     * @param value what it is set to; of those that are on or off 1 or 0
-     * @param min the least it may be set to
-     * @param max the most
-     * @param used how much of the limit is used, of the namespace that uses most where it is one for each; empty where that
-     *     is not known
+     * @param value the current value; 1 or 0 for an on/off setting
+     * @param min the minimum allowed value
+     * @param max the maximum allowed value
+     * @param used the current usage; for a per-namespace limit, the highest usage of any namespace; empty if unknown
      */
     record SettingView(String name, long value, long min, long max, OptionalLong used) {}
 
     /**
-     * Who asks.
+     * The identity of the caller.
      *
-     * @param revision what the answer is true of
+     * @param revision the revision at which the answer was read
      * @param accessControl whether the cluster has access control; without it everybody may do everything
-     * @param user the user; empty if he has not shown who he is
-     * @param roles his roles, by name
-     * @param administrator whether he may administer the cluster
+     * @param user the user; empty if the caller is not authenticated
+     * @param roles the names of the user's roles
+     * @param administrator whether the caller may administer the cluster
      */
     record Identity(Revision revision, boolean accessControl, String user, List<String> roles, boolean administrator)
             implements Result {
@@ -470,7 +472,7 @@ public sealed interface Result {
     /**
      * The users of the cluster, or a page of them.
      *
-     * @param revision what the page is true of
+     * @param revision the revision at which the page was read
      * @param users by name
      * @param more whether there is another page
      */
@@ -497,7 +499,7 @@ public sealed interface Result {
     /**
      * The roles of the cluster, or a page of them.
      *
-     * @param revision what the page is true of
+     * @param revision the revision at which the page was read
      * @param roles by name
      * @param more whether there is another page
      */
@@ -510,9 +512,9 @@ public sealed interface Result {
     /**
      * Whether a user may do something.
      *
-     * @param revision what the answer is true of
-     * @param allowed whether he may
-     * @param role the role whose permission decides; empty if no permission speaks of it, and where there is no access control
+     * @param revision the revision at which the answer was read
+     * @param allowed whether the user has the right
+     * @param role the role with the deciding permission; empty if no permission matches, or without access control
      * @param permission that permission, or null
      */
     record Decision(

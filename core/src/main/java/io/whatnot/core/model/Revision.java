@@ -2,7 +2,7 @@ package io.whatnot.core.model;
 
 /**
  * A point in the history of a cluster: one counter for everything that reads and watches show. The top 20 bits are the
- * epoch, so revisions grow even over a loss of all memory. In JSON a string.
+ * epoch, so revisions increase even after all nodes lose their state. JSON represents a revision as a string.
  *
  * @param value the number
  */
@@ -12,10 +12,10 @@ public record Revision(long value) implements Comparable<Revision> {
 
     private static final int EPOCH_SHIFT = 44;
 
-    /** The last epoch that has revisions: beyond, they would turn negative. */
+    /** The highest epoch. Revisions of a higher epoch would be negative. */
     public static final long EPOCH_MAX = (1L << (63 - EPOCH_SHIFT)) - 1;
 
-    /** The first revision of an epoch is the one after this. */
+    /** The number just before the first revision of an epoch. */
     public static long startOf(long epoch) {
         return epoch << EPOCH_SHIFT;
     }
@@ -25,7 +25,7 @@ public record Revision(long value) implements Comparable<Revision> {
         return revision >>> EPOCH_SHIFT;
     }
 
-    /** The epoch it belongs to: the Raft term in which the cluster last had to form anew; 0 if it never had to. */
+    /** The epoch of this revision: the Raft term in which the cluster last re-formed; 0 if it never did. */
     public long epoch() {
         return epochOf(value);
     }

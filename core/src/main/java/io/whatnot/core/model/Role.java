@@ -3,7 +3,7 @@ package io.whatnot.core.model;
 import java.util.List;
 
 /**
- * What users of a kind may do. A user may have several roles; then the permissions of all of them count together.
+ * A named set of permissions. If a user has several roles, their permissions are combined.
  *
  * @param name its name
  * @param permissions in the order in which they were added
@@ -11,7 +11,7 @@ import java.util.List;
 public record Role(String name, List<Permission> permissions) {
     /** The longest name of a role, in characters. */
     public static final int NAME_MAX = 64;
-    /** The most permissions of a role. */
+    /** The maximum number of permissions in a role. */
     public static final int PERMISSIONS_MAX = 100;
 
     /** The role of the first administrators, which allows everything. */

@@ -1,6 +1,6 @@
 package io.whatnot.core.model;
 
-/** Checks that several commands share; each throws an IllegalArgumentException that names value, rule and way out. */
+/** Checks shared by several commands. Each throws an IllegalArgumentException that names value, rule and remedy. */
 final class Rules {
     private static final int NAMESPACE_CHARS_MAX = 64;
 
@@ -45,7 +45,10 @@ final class Rules {
         return value;
     }
 
-    /** What is taken back leaves a note until the mark has passed it: one on a request to come would stay for ever. */
+    /**
+     * A cancel or release leaves a tombstone until the client acknowledges that sequence. A tombstone for a future
+     * request could stay forever.
+     */
     static void askedBefore(String verb, long earlier, long sequence) {
         if (earlier >= sequence) {
             throw new IllegalArgumentException(
@@ -53,7 +56,9 @@ final class Rules {
         }
     }
 
-    /** A name or note that a person gives: bounded, and without control characters, for it ends up in logs. */
+    /**
+     * Checks a user-supplied name or note. It appears in logs, so it must be bounded and free of control characters.
+     */
     static String text(String what, String value, int charsMax) {
         if (value.length() > charsMax) {
             throw new IllegalArgumentException(

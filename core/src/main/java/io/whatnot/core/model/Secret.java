@@ -1,7 +1,8 @@
 package io.whatnot.core.model;
 
 /**
- * 128 random bits that a client opens a session with, and shows to attach to it from another connection. Never shown.
+ * A session's secret: 128 random bits, never printed. A client sends it to open the session, and to attach to the
+ * session from another connection.
  *
  * @param high the first half
  * @param low the second half

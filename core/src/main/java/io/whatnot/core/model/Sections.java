@@ -35,7 +35,7 @@ final class Sections {
         return count == sections.length ? sections : Arrays.copyOf(sections, count);
     }
 
-    /** Checks one section, {@code text[begin, end)}, and tells its length in bytes of UTF-8. */
+    /** Checks one section, {@code text[begin, end)}, and returns its length in bytes of UTF-8. */
     static int check(String text, int begin, int end) {
         if (begin == end) {
             throw new PathException(Rule.NO_EMPTY_SECTION, text, begin);
@@ -48,7 +48,7 @@ final class Sections {
             char c = text.charAt(i);
             if (c >= ' ' && c < 0x7f && bytes < SubPath.BYTES_MAX) {
                 bytes += 1;
-                continue; // nearly always
+                continue; // the common case
             }
             if (c < 0x80) {
                 bytes += 1;
@@ -73,7 +73,7 @@ final class Sections {
     }
 
     /** Orders sections by code point, which is the order of their UTF-8 bytes, so that all languages sort alike. */
-    @SuppressWarnings("ReferenceEquality") // only to save the walk: the same text is equal to itself
+    @SuppressWarnings("ReferenceEquality") // a fast path for identical strings
     static int compare(String a, String b) {
         if (a == b) {
             return 0;

@@ -11,23 +11,24 @@ public sealed interface SessionCommand extends Command {
     /** The longest name a client may give itself, in characters. */
     int NAME_MAX = 128;
 
-    /** Of a command that begins a session, or takes one up again: whose it is; empty if that is not known. */
+    /** The user of a command that opens or reclaims a session; empty if unknown. */
     default String user() {
         return "";
     }
 
-    /** The same command of another user, if it has one. */
+    /** Returns a copy with the given user, or this command if it has no user field. */
     default SessionCommand of(String user) {
         return this;
     }
 
     /**
-     * Opens a session, or answers with the one that was opened with the same secret. The only command that needs none.
+     * Opens a session, or returns the session that was opened with the same secret. Needs no existing session.
      *
-     * @param secret random, of the client's making
+     * @param secret a random secret that the client generates
      * @param ttlMillis how long the session outlives its last heartbeat
-     * @param name what the client calls itself; shown to others
-     * @param user the user whose session it is, as the node has found out that the client is connected to; empty if it has shown nothing
+     * @param name the name that the client chose; visible to other clients
+     * @param user the session's user, authenticated by the node that the client is connected to; empty if the client is
+     *     not authenticated
      */
     record Open(Secret secret, long ttlMillis, String name, String user) implements SessionCommand {
         public Open {
@@ -36,7 +37,7 @@ public sealed interface SessionCommand extends Command {
             Rules.text("user", user, User.NAME_MAX);
         }
 
-        /** By a client that has shown nothing of who it is. */
+        /** Creates the command for an unauthenticated client. */
         public Open(Secret secret, long ttlMillis, String name) {
             this(secret, ttlMillis, name, "");
         }
@@ -63,21 +64,21 @@ public sealed interface SessionCommand extends Command {
     }
 
     /**
-     * In a new epoch: says what the session's client holds, by its own bound, so that it goes on holding it although the
-     * cluster may have forgotten. A session that was forgotten is made anew, under its id; so is a lease, with its token.
-     * What the cluster remembers of the session beyond that is ended: the client is done with it. Nothing else may be done
-     * in a session until this was. Harmless when done twice. Answered {@link Result.Reclaimed}; once the recovery is over
-     * nothing is made anew, and the answer tells what is there.
+     * Reclaims a session and its leases in a new epoch, because the cluster may have lost them. The client lists the
+     * leases that are still valid by its own deadlines. The cluster recreates a lost session with the same id, and a
+     * lost lease with the same token. It ends the session's other resources, which the client no longer uses. The
+     * session accepts no other command before this one. The command is idempotent and returns {@link Result.Reclaimed}.
+     * After recovery has ended it recreates nothing, and only reports the current state.
      *
-     * @param secret of the session
-     * @param session its id
-     * @param epoch the epoch in which it is reclaimed; in another nothing is done
+     * @param secret the session's secret
+     * @param session the session id
+     * @param epoch the expected epoch; the command has no effect in another epoch
      * @param ttlMillis how long the session outlives its last heartbeat
-     * @param name what the client calls itself
+     * @param name the name that the client chose
      * @param mark the lowest sequence that the client waits for an answer to
      * @param held the leases it holds, by sequence
      * @param outstanding requests for leases that it waits for, or has cancelled without an answer
-     * @param more whether more of what it holds follows in another command
+     * @param more whether another command follows with more held leases
      * @param user the user whose session it is, as with {@link Open}
      */
     record Reclaim(
@@ -92,7 +93,7 @@ public sealed interface SessionCommand extends Command {
             boolean more,
             String user)
             implements SessionCommand {
-        /** The most leases, and the most requests, of one command. */
+        /** The maximum number of held leases, and of outstanding requests, in one command. */
         public static final int HELD_MAX = 10_000;
 
         public Reclaim {
@@ -108,7 +109,7 @@ public sealed interface SessionCommand extends Command {
             Rules.text("user", user, User.NAME_MAX);
         }
 
-        /** By a client that has shown nothing of who it is. */
+        /** Creates the command for an unauthenticated client. */
         public Reclaim(
                 Secret secret,
                 long session,
@@ -154,11 +155,11 @@ public sealed interface SessionCommand extends Command {
     }
 
     /**
-     * A lease that a client holds: all that it was asked for with, and the token it was granted with.
+     * A lease that a client holds, with its original request and its token.
      *
-     * @param sequence the request that asked for it
-     * @param owner who it is for; empty for an owner of its own
-     * @param lease what it was asked for with; a claim with the pool it was granted by
+     * @param sequence the sequence of the request that acquired the lease
+     * @param owner the owner within the session; empty if the lease is its own owner
+     * @param lease the original request; a claim must include the pool that granted it
      * @param token its fencing token
      */
     record Held(long sequence, String owner, LeaseCommand.Acquire lease, Token token) {
@@ -176,7 +177,7 @@ public sealed interface SessionCommand extends Command {
         }
     }
 
-    /** Moves the session's deadline to its ttl from now. */
+    /** Resets the session's deadline to now plus its ttl. */
     record Heartbeat() implements SessionCommand {
         @Override
         public boolean isPriority() {

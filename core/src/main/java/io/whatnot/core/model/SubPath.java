@@ -30,7 +30,7 @@ public record SubPath(String name) implements Comparable<SubPath> {
         return new SubPath(name);
     }
 
-    /** The order of sections everywhere: by code point, as of their UTF-8 bytes. */
+    /** Compares section names by code point, which is also the order of their UTF-8 bytes. */
     public static int compareNames(String a, String b) {
         return Sections.compare(a, b);
     }

@@ -3,14 +3,14 @@ package io.whatnot.core.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the things a lease locks; or what a claim, which is a lease of slots of a semaphore pool, has of that. A claim
- * conflicts with no lock, and the other way round.
+ * A target of a lease: either a lock on a path, or a claim on slots of a semaphore pool. Claims and locks never
+ * conflict with each other.
  *
- * @param path where
- * @param scope how far down; of a claim ELEMENT
- * @param mode whom it keeps out; of a claim SHARED
- * @param slots of a claim: how many slots of the pool that serves the path; 0 of a lock
- * @param pool of a claim that was made: where that pool is; else null
+ * @param path the path to lock, or to claim slots for
+ * @param scope the lock scope; ELEMENT for a claim
+ * @param mode the lock mode; SHARED for a claim
+ * @param slots for a claim, the number of slots from the pool that serves the path; 0 for a lock
+ * @param pool for a claim that the cluster has accepted, the path of that pool; otherwise null
  */
 public record Target(
         AbsolutePath path,
@@ -18,7 +18,7 @@ public record Target(
         Mode mode,
         long slots,
         @Nullable AbsolutePath pool) {
-    /** The most slots of a pool, and of a claim. */
+    /** The maximum number of slots in a pool or a claim. */
     public static final long SLOTS_MAX = 1_000_000_000;
 
     public Target {
@@ -32,7 +32,7 @@ public record Target(
         }
     }
 
-    /** A lock. */
+    /** Creates a lock target. */
     public Target(AbsolutePath path, Scope scope, Mode mode) {
         this(path, scope, mode, 0, null);
     }
@@ -40,7 +40,7 @@ public record Target(
     /**
      * A claim of slots of the pool that serves the path.
      *
-     * @throws IllegalArgumentException if there are fewer than one or too many
+     * @throws IllegalArgumentException if {@code slots} is not between 1 and {@link #SLOTS_MAX}
      */
     public static Target claim(AbsolutePath path, long slots) {
         return new Target(path, Scope.ELEMENT, Mode.SHARED, Rules.between("slots", slots, 1, SLOTS_MAX), null);
@@ -56,7 +56,7 @@ public record Target(
         return pool != null && pool.equals(other);
     }
 
-    /** Whether it is a claim of slots, and no lock. */
+    /** Whether this target is a claim rather than a lock. */
     public boolean isClaim() {
         return slots != 0;
     }
@@ -75,7 +75,7 @@ public record Target(
         return new Target(AbsolutePath.parse(path), Scope.PREFIX, Mode.EXCLUSIVE);
     }
 
-    /** The same, SHARED. */
+    /** Returns a copy with mode SHARED. */
     public Target shared() {
         return new Target(path, scope, Mode.SHARED, slots, pool);
     }
@@ -96,7 +96,7 @@ public record Target(
         return mode.conflictsWith(other.mode) && overlaps(other);
     }
 
-    /** Whether whoever holds this target holds {@code other} too. */
+    /** Whether holding this target implies holding {@code other}. */
     public boolean covers(Target other) {
         return !isClaim()
                 && !other.isClaim()
@@ -106,7 +106,7 @@ public record Target(
                         : other.scope == Scope.ELEMENT && other.path.equals(path));
     }
 
-    /** {@code /a/b}, {@code /a/b/**}, with {@code (shared)} behind it where it is; {@code 3 slots at /a/b of pool /a}. */
+    /** {@code /a/b} or {@code /a/b/**}, plus {@code (shared)} if shared; or {@code 3 slots at /a/b of pool /a}. */
     @Override
     public String toString() {
         if (isClaim()) {

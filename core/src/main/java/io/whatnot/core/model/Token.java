@@ -1,10 +1,10 @@
 package io.whatnot.core.model;
 
 /**
- * A fencing token: the revision at which a lease was granted. On a path, an EXCLUSIVE lease's token exceeds all earlier
- * ones (but a lease covered by another of its owner shares that one's), so a resource outside the cluster that
- * remembers the highest token it has seen refuses a holder that lost its lease without noticing. See Kleppmann, "How to
- * do distributed locking" (2016).
+ * A fencing token: the revision at which a lease was granted. The token of an EXCLUSIVE lease exceeds all earlier
+ * tokens on its path. As an exception, a lease covered by another lease of the same owner shares that lease's token. An
+ * external resource that remembers the highest token can therefore reject a holder that lost its lease without
+ * noticing. See Kleppmann, "How to do distributed locking" (2016).
  *
  * @param value the number
  */

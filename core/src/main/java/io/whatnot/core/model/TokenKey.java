@@ -4,7 +4,7 @@ import java.security.SecureRandom;
 import java.util.Base64;
 
 /**
- * What the nodes sign their tokens with. Never shown.
+ * The key that nodes use to sign their tokens. Never printed.
  *
  * @param base64 32 random bytes in Base64
  */
@@ -17,7 +17,7 @@ public record TokenKey(String base64) {
         }
     }
 
-    /** A new one. */
+    /** Generates a random key. */
     public static TokenKey random() {
         byte[] key = new byte[BYTES];
         new SecureRandom().nextBytes(key);

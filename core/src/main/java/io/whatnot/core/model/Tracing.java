@@ -1,11 +1,12 @@
 package io.whatnot.core.model;
 
 /**
- * Follows requests from an application through the nodes and back, for a tracing system. Its methods are called for each request, also on
- * event loops and on the thread that applies the log: they must neither block nor throw, nor run code of the application. The module {@code whatnot-opentelemetry} has one for OpenTelemetry.
+ * Traces requests from an application through the nodes and back. The methods are called for each request, including on
+ * event loops and on the thread that applies the log. They must not block, throw or run application code. The module
+ * {@code whatnot-opentelemetry} has an implementation for OpenTelemetry.
  */
 public interface Tracing {
-    /** Traces nothing, and passes on what others trace. */
+    /** Records no spans, but propagates incoming trace contexts. */
     Tracing NONE = new Tracing() {
         @Override
         public Span send(String request) {
@@ -19,33 +20,35 @@ public interface Tracing {
     };
 
     /**
-     * An application sends a request.
+     * Called when an application sends a request.
      *
      * @param request its kind, such as {@code element_put}
-     * @return its span, as part of the one that the calling thread is in; {@link Span#NONE} if it is in none
+     * @return a child of the calling thread's current span; {@link Span#NONE} if there is no current span
      */
     Span send(String request);
 
     /**
-     * A node receives a request that is traced.
+     * Called when a node receives a traced request.
      *
      * @param request its kind: {@code request} or {@code read}
-     * @param context the {@link Span#context} of the sender. It may be anything, for it comes from outside
+     * @param context the {@link Span#context} of the sender; untrusted input that may be malformed
      */
     Span receive(String request, String context);
 
     /** One step of a request. */
     interface Span {
-        /** Of a request that is not traced. */
+        /** The span of a request that is not traced. */
         Span NONE = () -> "";
 
-        /** What the next node is told, as in the header {@code traceparent} of W3C Trace Context; empty if the request is not traced. */
+        /**
+         * The context for the next node, in the {@code traceparent} format of W3C Trace Context; empty if not traced.
+         */
         String context();
 
         /**
-         * The step is over. Only the first call counts.
+         * Ends the span. Only the first call has an effect.
          *
-         * @param error the code of docs/errors.md that it failed with; empty if it did not
+         * @param error the error code (see docs/errors.md); empty on success
          */
         default void end(String error) {}
     }

@@ -6,13 +6,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares, and then operations on elements: all of {@code then} if every compare holds, else all of {@code otherwise}; in
- * one revision, and all or nothing. An operation that is refused refuses the transaction, which then has no effect. The
- * operations are done in their order, each sees what those before it did, and each is checked against the locks of others
- * as the command of its own would be.
+ * An atomic, conditional list of operations on elements. It runs {@code then} if every compare matches, and
+ * {@code otherwise} if not, in one revision. If an operation is refused, the whole transaction is refused and has no
+ * effect. Operations run in order, and each sees the changes of earlier operations. Each is checked against the locks
+ * of other owners like a standalone command.
  *
- * <p>Two operations of a list must not be in conflict over a path, so that what comes of a list does not hang on an order
- * that its reader may not see:
+ * <p>Operations in the same list must not conflict on a path, so that the result does not depend on an order that is
+ * easy to overlook:
  *
  * <ul>
  *   <li>no two of put, register and delete are about the same path;
@@ -20,18 +20,18 @@ import org.jspecify.annotations.Nullable;
  *       recursively. Children that are deleted before their parent, one by one, are in no conflict.
  * </ul>
  *
- * <p>From {@link FeatureLevel#TRANSACTIONS} on.
+ * <p>Requires {@link FeatureLevel#TRANSACTIONS}.
  *
- * @param namespace where
- * @param compares what must hold; none: it holds
- * @param then what is done if it does
- * @param otherwise what is done if it does not
+ * @param namespace the namespace
+ * @param compares the conditions; an empty list always matches
+ * @param then the operations to run if all compares match
+ * @param otherwise the operations to run if a compare does not match
  */
 public record Transaction(String namespace, List<Compare> compares, List<Operation> then, List<Operation> otherwise)
         implements Command {
-    /** The most operations of both lists together; also the most compares. */
+    /** The maximum number of operations in both lists together; also the maximum number of compares. */
     public static final int OPERATIONS_MAX = 128;
-    /** The most bytes of all its paths, values and content types; also of the elements that its gets may answer. */
+    /** The maximum total bytes of paths, values and content types; also limits the elements that gets return. */
     public static final int BYTES_MAX = 1 << 20;
 
     public Transaction {
@@ -65,9 +65,9 @@ public record Transaction(String namespace, List<Compare> compares, List<Operati
         return FeatureLevel.TRANSACTIONS;
     }
 
-    /** What must hold. */
+    /** A condition of a transaction. */
     public sealed interface Compare {
-        /** The element it is about; null if it is about a lease. */
+        /** The path of the compared element; null if this compare checks a lease. */
         @Nullable
         AbsolutePath path();
 
@@ -80,15 +80,15 @@ public record Transaction(String namespace, List<Compare> compares, List<Operati
         /**
          * The element is registered and holds that value: the same bytes of the same content type.
          *
-         * @param path which
-         * @param value what it is to hold
+         * @param path the path of the element
+         * @param value the expected value
          */
         record ValueIs(AbsolutePath path, Value value) implements Compare {}
 
         /**
          * The element has that version.
          *
-         * @param path which
+         * @param path the path of the element
          * @param version its version; 0: it is not registered
          */
         record VersionIs(AbsolutePath path, long version) implements Compare {
@@ -100,7 +100,7 @@ public record Transaction(String namespace, List<Compare> compares, List<Operati
         /**
          * The element's last change was at that revision.
          *
-         * @param path which
+         * @param path the path of the element
          * @param modRevision that revision; 0: it is not registered
          */
         record ModRevisionIs(AbsolutePath path, long modRevision) implements Compare {
@@ -112,15 +112,15 @@ public record Transaction(String namespace, List<Compare> compares, List<Operati
         /**
          * The element is registered, or is not.
          *
-         * @param path which
-         * @param registered whether it is to be
+         * @param path the path of the element
+         * @param registered true if the element must be registered, false if it must be absent
          */
         record Registered(AbsolutePath path, boolean registered) implements Compare {}
 
         /**
-         * The lease is held, of whatever session it is.
+         * The lease is held. It may belong to any session.
          *
-         * @param lease its name
+         * @param lease the lease id
          */
         record Held(LeaseId lease) implements Compare {
             public Held {
@@ -135,7 +135,7 @@ public record Transaction(String namespace, List<Compare> compares, List<Operati
         }
     }
 
-    /** What is done. */
+    /** An operation of a transaction. */
     public sealed interface Operation {
         /** The bytes of its path and value. */
         private long bytes() {
@@ -151,7 +151,7 @@ public record Transaction(String namespace, List<Compare> compares, List<Operati
         /**
          * Reads an element: {@link Result.Found}.
          *
-         * @param path which
+         * @param path the path of the element
          */
         record Get(AbsolutePath path) implements Operation {
             /** {@code get /a}. */
@@ -162,9 +162,9 @@ public record Transaction(String namespace, List<Compare> compares, List<Operati
         }
 
         /**
-         * Changes elements, and is answered as the command is. Its namespace is the transaction's.
+         * Runs an element command and returns its result. The command must use the transaction's namespace.
          *
-         * @param command how
+         * @param command the command to run
          */
         record Change(ElementCommand command) implements Operation {
             /** {@code put /a}, {@code delete /a and all below it}. */
@@ -191,7 +191,7 @@ public record Transaction(String namespace, List<Compare> compares, List<Operati
                 return command instanceof ElementCommand.Delete delete && delete.recursive();
             }
 
-            /** Whether it is about its path itself, rather than a child that has no name yet. */
+            /** Whether the command changes the path itself, rather than a child that has no name yet. */
             private boolean isExact() {
                 return !(command instanceof ElementCommand.RegisterUnique);
             }
@@ -231,7 +231,7 @@ public record Transaction(String namespace, List<Compare> compares, List<Operati
         }
     }
 
-    /** In the order of paths what is below a delete comes right after it, so each needs to be held against two others. */
+    /** In path order, a delete's descendants directly follow it, so each operation needs only two comparisons. */
     private static void requireNoConflict(String list, List<Operation> operations) {
         List<Place> places = new ArrayList<>();
         for (int i = 0; i < operations.size(); i++) {
@@ -259,7 +259,7 @@ public record Transaction(String namespace, List<Compare> compares, List<Operati
         }
     }
 
-    /** The last that is at or above a path, when those that are not are taken off. */
+    /** Pops deletes until the last one is at or above the path, and returns it; null if none is left. */
     private static @Nullable Place nearest(List<Place> deletes, AbsolutePath path) {
         while (!deletes.isEmpty()) {
             Place last = deletes.get(deletes.size() - 1);

@@ -1,10 +1,10 @@
 package io.whatnot.core.model;
 
-/** Somebody asks for what this version of the software doesn't know: it is a newer one's. */
+/** Thrown when a request uses a feature of a newer version that this version does not support. */
 public final class UnsupportedException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
-    /** Made where it is found; the message says what it is. */
+    /** Creates an exception whose message names the unsupported feature. */
     public UnsupportedException(String message) {
         super(message);
     }

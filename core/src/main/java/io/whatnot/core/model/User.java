@@ -4,17 +4,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A person or a program that the cluster knows by name, whichever way it shows who it is: by a certificate, a token or a password.
+ * A named person or program that authenticates with a certificate, a token or a password.
  *
- * @param name the name; that in the subject of the certificate (its common name) or of the token
- * @param roles the names of its roles, in their order
- * @param password what its password is checked against; null if it has none
+ * @param name the user name: the common name in the certificate's subject, or the subject of the token
+ * @param roles the names of the user's roles, sorted
+ * @param password the password hash; null if the user has no password
  */
 public record User(
         String name, List<String> roles, @Nullable PasswordHash password) {
     /** The longest name of a user, in characters. */
     public static final int NAME_MAX = 128;
-    /** The most roles of a user. */
+    /** The maximum number of roles per user. */
     public static final int ROLES_MAX = 20;
 
     public User {
@@ -23,7 +23,7 @@ public record User(
         Rules.between("number of roles", roles.size(), 0, ROLES_MAX);
     }
 
-    /** Controls, soft hyphens, and marks that have no width or change the direction. Listed here, for JDKs differ in what they know. */
+    /** Control characters, soft hyphens, and zero-width or direction marks. Listed explicitly because JDKs differ. */
     private static boolean isInvisible(int character) {
         return character < 0x20
                 || (character >= 0x7f && character < 0xa0)
@@ -34,7 +34,7 @@ public record User(
                 || character == 0xfeff;
     }
 
-    /** A user's name. */
+    /** Validates a user name. */
     static void checkName(String name) {
         Rules.text("name of the user", name, NAME_MAX);
         if (!name.equals(name.strip()) || name.chars().anyMatch(User::isInvisible)) {

@@ -6,10 +6,10 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * What an element holds: bytes, and a word on what they are. Immutable.
+ * The value of an element: bytes and a content type. Immutable.
  */
 public final class Value {
-    /** No bytes and no content type: what an element holds that was only registered. */
+    /** No bytes and no content type: the value of an element that was only registered. */
     public static final Value NONE = new Value(new byte[0], "");
     /** The longest content type, in characters. */
     public static final int CONTENT_TYPE_MAX = 255;
@@ -48,7 +48,7 @@ public final class Value {
         return new Value(copy, shared(contentType));
     }
 
-    /** Values live long and come in great numbers: those of a common type share its name. */
+    /** Interns common content types, because values are numerous and long-lived. */
     private static String shared(String contentType) {
         return switch (contentType) {
             case "" -> "";
@@ -71,7 +71,7 @@ public final class Value {
         return bytes.clone();
     }
 
-    /** The bytes, to be read. */
+    /** A read-only view of the bytes. */
     public ByteBuffer buffer() {
         return ByteBuffer.wrap(bytes).asReadOnlyBuffer();
     }
@@ -86,7 +86,7 @@ public final class Value {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
-    /** What the bytes are, such as {@code application/json}; empty if unsaid. */
+    /** The content type, such as {@code application/json}; empty if not specified. */
     public String contentType() {
         return contentType;
     }

@@ -1,10 +1,10 @@
 /**
- * The values everybody shares: paths, locks, events, errors, and the closed families of what a client may say ({@link
- * io.whatnot.core.model.Command}, {@link io.whatnot.core.model.Query}) and be told ({@link
- * io.whatnot.core.model.Result}).
+ * Shared value types: paths, locks, events, errors, and the sealed types of requests
+ * ({@link io.whatnot.core.model.Command}, {@link io.whatnot.core.model.Query}) and answers
+ * ({@link io.whatnot.core.model.Result}).
  *
- * <p>Everything here is immutable and checks its own rules when it is made, so that no other part has to check them
- * again. Nothing here does anything: no state, no threads, no I/O, no dependency on any other package.
+ * <p>All types are immutable and validate their arguments on construction, so other code does not need to. This package
+ * has no state, no threads, no I/O, and no dependency on any other package.
  */
 @NullMarked
 package io.whatnot.core.model;

@@ -17,7 +17,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Users, roles and what is told of them. */
+/** Encodes and decodes users, roles, and the related commands and results. */
 public final class AccessCodec {
     private AccessCodec() {}
 
@@ -111,7 +111,7 @@ public final class AccessCodec {
                 role.getPermissionsList().stream().map(AccessCodec::decode).toList());
     }
 
-    /** The message for a user, with the hash of the password: for nodes alone. */
+    /** The message for a user, including the password hash. Only for use between nodes. */
     public static V1.UserInfo encode(User user) {
         return V1.UserInfo.newBuilder()
                 .setName(user.name())
@@ -177,7 +177,7 @@ public final class AccessCodec {
         };
     }
 
-    // ---- what is told
+    // ---- results
 
     /** Puts a result about users and roles into a message; false if it is about something else. */
     static boolean put(V1.Result.Builder message, Result result) {

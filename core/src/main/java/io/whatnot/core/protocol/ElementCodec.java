@@ -6,7 +6,7 @@ import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.protocol.v1.V1;
 
-/** Commands about elements, as requests bear them and transactions do. */
+/** Encodes and decodes element commands, for requests and transactions. */
 final class ElementCodec {
     private ElementCodec() {}
 

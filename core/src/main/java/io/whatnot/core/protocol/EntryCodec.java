@@ -9,7 +9,7 @@ import io.whatnot.core.protocol.log.V1Log;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Log entries: a time, and requests in the bytes they came in. */
+/** Encodes and decodes log entries: a time, and requests in their original bytes. */
 public final class EntryCodec {
     private EntryCodec() {}
 
@@ -18,7 +18,7 @@ public final class EntryCodec {
         return encode(timeMillis, requests, 0);
     }
 
-    /** The same of one that may found the cluster at a feature level; 0 for one that does not. */
+    /** Encodes an entry with the cluster's initial feature level; 0 for none. */
     public static byte[] encode(long timeMillis, List<ByteString> requests, int foundingLevel) {
         return V1Log.Entry.newBuilder()
                 .setTime(timeMillis)
@@ -29,10 +29,10 @@ public final class EntryCodec {
     }
 
     /**
-     * The entry in these bytes. The leader could read every request in it, so software that can't has other rules than the
-     * leader's. It must not guess what the others make of the request: whoever gets an exception here is to stop.
+     * Decodes an entry. The leader decoded every request in it, so a failure means that this version has different
+     * rules. A node must not guess how other replicas apply the request: it must stop if this method throws.
      *
-     * @throws InvalidProtocolBufferException if they are no entry, or a request in it is none
+     * @throws InvalidProtocolBufferException if the entry or one of its requests is malformed
      * @throws UnsupportedException if something in it is not known to this version
      * @throws IllegalArgumentException if it breaks a rule of the model
      */

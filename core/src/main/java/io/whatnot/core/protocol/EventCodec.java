@@ -7,7 +7,7 @@ import io.whatnot.core.model.Token;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.protocol.v1.V1;
 
-/** Events, as the watch stream bears them: without namespace and revision, which their frame or watch tells. */
+/** Encodes and decodes watch events. Messages omit namespace and revision, which the watch and the frame provide. */
 public final class EventCodec {
     private EventCodec() {}
 
@@ -77,7 +77,7 @@ public final class EventCodec {
     /**
      * The change a message names.
      *
-     * @throws IllegalArgumentException if this version knows none of that name
+     * @throws IllegalArgumentException if this version does not know the change
      */
     public static Change decode(V1.Change change) {
         return switch (change) {

@@ -13,7 +13,7 @@ import java.io.IOException;
  * parsed: a few such frames would fill the heap.
  */
 public final class FieldLimit {
-    /** The most fields of a message, with those of all messages in it. */
+    /** The maximum number of fields in a message, including nested messages. */
     public static final int FIELDS_MAX = 100_000;
 
     /** Smaller messages can't do harm, and are not checked. */
@@ -28,7 +28,7 @@ public final class FieldLimit {
     /**
      * Counts the fields.
      *
-     * @throws InvalidProtocolBufferException if there are more than {@link #FIELDS_MAX}, or the bytes are no such message
+     * @throws InvalidProtocolBufferException if there are more than {@link #FIELDS_MAX}, or the message is malformed
      */
     public static void check(Descriptor type, ByteString bytes) throws InvalidProtocolBufferException {
         if (bytes.size() < CHECKED_FROM_BYTES) {

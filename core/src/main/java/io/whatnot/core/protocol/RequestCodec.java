@@ -253,9 +253,9 @@ public final class RequestCodec {
     /**
      * The request in these bytes.
      *
-     * @throws InvalidProtocolBufferException if they are no message
-     * @throws UnsupportedException if something in it is not known to this version: it is not ignored, for a node that
-     *     knows it would do something else
+     * @throws InvalidProtocolBufferException if the message is malformed
+     * @throws UnsupportedException if this version does not know part of the request. Ignoring that part would make
+     *     this node diverge from newer nodes
      * @throws IllegalArgumentException if the message breaks a rule of the model
      */
     public static Request decode(ByteString bytes) throws InvalidProtocolBufferException {
@@ -263,11 +263,12 @@ public final class RequestCodec {
     }
 
     /**
-     * The request that a client has sent: besides the rules of {@link #decode(ByteString)} those hold that are about mistakes
-     * of clients.
+     * Decodes a new request from a client. Applies the rules of {@link #decode(ByteString)}, and also checks for likely
+     * client mistakes.
      *
-     * @throws InvalidProtocolBufferException as there
-     * @throws IllegalArgumentException as there, or if a field seems to be left out by mistake
+     * @throws InvalidProtocolBufferException if the message is malformed
+     * @throws IllegalArgumentException if the message breaks a rule of the model, or a field seems to be omitted by
+     *     mistake
      */
     public static Request decodeNew(ByteString bytes) throws InvalidProtocolBufferException {
         FieldLimit.check(V1.Request.getDescriptor(), bytes);
@@ -452,7 +453,7 @@ public final class RequestCodec {
     }
 
     private static List<Target> targets(List<V1.Target> messages) {
-        if (messages.size() == 1) { // nearly always
+        if (messages.size() == 1) { // the common case
             return List.of(CommonCodec.decode(known(messages.get(0))));
         }
         return messages.stream()

@@ -12,7 +12,7 @@ import io.whatnot.core.protocol.v1.V1;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Results, as answers bear them. */
+/** Encodes and decodes the results in answers. */
 public final class ResultCodec {
     private static final ErrorCode[] CODES = codes();
 
@@ -257,7 +257,7 @@ public final class ResultCodec {
     /**
      * The result in a message.
      *
-     * @throws IllegalArgumentException if there is none, or none that this version knows
+     * @throws IllegalArgumentException if the result is missing, or unknown to this version
      */
     public static Result decode(V1.Result message) {
         return switch (message.getKindCase()) {
@@ -486,7 +486,7 @@ public final class ResultCodec {
                 blocker.getRemaining());
     }
 
-    /** By number; they run from 1 without a gap, which a test holds. */
+    /** The error codes, indexed by number. A test checks that the numbers start at 1 and have no gaps. */
     private static ErrorCode[] codes() {
         ErrorCode[] codes = new ErrorCode[ErrorCode.values().length + 1];
         for (ErrorCode code : ErrorCode.values()) {

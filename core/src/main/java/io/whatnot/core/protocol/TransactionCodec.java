@@ -10,7 +10,7 @@ import io.whatnot.core.model.Transaction.Compare;
 import io.whatnot.core.model.Transaction.Operation;
 import io.whatnot.core.protocol.v1.V1;
 
-/** Transactions. The namespace is said once: operations leave theirs empty. */
+/** Encodes and decodes transactions. Only the transaction has a namespace: operations leave theirs empty. */
 final class TransactionCodec {
     private TransactionCodec() {}
 

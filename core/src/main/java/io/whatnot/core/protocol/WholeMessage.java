@@ -5,11 +5,11 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 
-/** Parses messages without a copy of the bytes in them: those are parts of the bytes that were parsed. */
+/** Parses messages without copying their bytes fields, which share memory with the input. */
 final class WholeMessage {
     private WholeMessage() {}
 
-    /** The message that all the bytes are. */
+    /** Parses the whole input as one message. */
     static <M> M parse(Parser<M> parser, ByteString bytes) throws InvalidProtocolBufferException {
         CodedInputStream input = bytes.newCodedInput();
         input.enableAliasing(true);

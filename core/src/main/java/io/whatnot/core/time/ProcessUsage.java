@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /**
- * What this process has used since it started. The difference of two of these is the cost of what happened between them.
+ * The resource usage of this process since it started. Subtract two samples to get the cost of the work between them.
  *
  * @param cpuNanos processor time of all threads, in nanoseconds; empty if the JVM can't tell
  * @param contextSwitches how often a thread gave up its core to wait; counts only the threads that are alive, so it can
@@ -21,7 +21,7 @@ public record ProcessUsage(OptionalLong cpuNanos, OptionalLong contextSwitches) 
     private static final Path THREADS = Path.of("/proc/self/task");
     private static final String SWITCHES = "\nvoluntary_ctxt_switches:";
 
-    /** What was used until now. Reads a small file for each thread. */
+    /** Samples the current usage. Reads a small file for each thread. */
     public static ProcessUsage now() {
         return new ProcessUsage(readCpuNanos(), readContextSwitches());
     }

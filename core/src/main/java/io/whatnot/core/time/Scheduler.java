@@ -1,6 +1,6 @@
 package io.whatnot.core.time;
 
-/** A monotonic clock, and a timer that goes by it. Never the wall clock: that one jumps. */
+/** A monotonic clock, and a timer based on it. Never uses the wall clock, which can jump. */
 public interface Scheduler {
     /** Nanoseconds since some moment; only differences mean anything. */
     long nanoTime();
@@ -8,9 +8,9 @@ public interface Scheduler {
     /** Runs a task once, not before that many milliseconds have passed. The task must not block. */
     Timer schedule(long delayMillis, Runnable task);
 
-    /** A task that is to run. */
+    /** A scheduled task. */
     interface Timer {
-        /** Keeps it from running, if it has not begun to. */
+        /** Cancels the task unless it has already started. */
         void cancel();
     }
 }

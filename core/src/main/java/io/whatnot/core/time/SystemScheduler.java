@@ -12,7 +12,7 @@ public final class SystemScheduler implements Scheduler, AutoCloseable {
 
     private final ScheduledThreadPoolExecutor executor;
 
-    /** A scheduler whose thread bears that name. */
+    /** Creates a scheduler whose thread has the given name. */
     public SystemScheduler(String threadName) {
         executor = new ScheduledThreadPoolExecutor(1, task -> {
             Thread thread = new Thread(task, threadName);
@@ -21,7 +21,7 @@ public final class SystemScheduler implements Scheduler, AutoCloseable {
         });
         executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        executor.prestartCoreThread(); // later there may be no thread to be had
+        executor.prestartCoreThread(); // creating a thread may fail later
     }
 
     @Override
@@ -38,7 +38,7 @@ public final class SystemScheduler implements Scheduler, AutoCloseable {
                 () -> {
                     try {
                         task.run();
-                    } catch (Throwable e) { // an error, too, would be kept in a future that nobody reads
+                    } catch (Throwable e) { // includes Errors, which the unread future would hide
                         LOG.error("a scheduled task failed", e);
                     }
                 },
@@ -47,7 +47,7 @@ public final class SystemScheduler implements Scheduler, AutoCloseable {
         return () -> future.cancel(false);
     }
 
-    /** Runs nothing more. */
+    /** Stops the scheduler and discards pending tasks. */
     @Override
     public void close() {
         executor.shutdownNow();

@@ -1,6 +1,6 @@
 /**
- * The clock and the timer that everything outside the state machine uses, so that tests can turn both by hand; and the
- * processor time that the process has used.
+ * The clock and timer for all code outside the state machine, which tests can advance manually. Also measures the
+ * processor time of the process.
  */
 @NullMarked
 package io.whatnot.core.time;

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Shows a token with one call: the header {@code authorization} of RFC 6750. */
+/** Sends a token with one call, in the {@code authorization} header of RFC 6750. */
 final class Bearer extends CallCredentials {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
@@ -46,7 +46,7 @@ final class Bearer extends CallCredentials {
         });
     }
 
-    /** Why a call has ended: for want of another token, with which it may be tried again, or for good. */
+    /** Makes an authentication failure retryable if a new token may succeed. Returns other failures unchanged. */
     StreamFailure judged(StreamFailure why) {
         String token = shown;
         return why.kind() == Kind.UNAUTHENTICATED && token != null && tokens.mayDoBetter(token)

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a node is reached: {@code host:port}. The host is a name, an IPv4 address, or an IPv6 address in brackets. Each
- * address has one usual spelling, so that endpoints can be compared as text.
+ * Parses node endpoints: {@code host:port}. The host is a name, an IPv4 address, or an IPv6 address in brackets. Each
+ * address has one canonical form, so that endpoints can be compared as text.
  */
 public final class Endpoints {
     private static final Pattern ENDPOINT =
@@ -27,12 +27,12 @@ public final class Endpoints {
 
     private Endpoints() {}
 
-    /** Whether that is an endpoint, in any spelling. */
+    /** Whether the text is a valid endpoint, canonical or not. */
     public static boolean isOne(String text) {
         return problem(text) == null;
     }
 
-    /** What is wrong with an endpoint, and what to write instead, for people; null if nothing is. */
+    /** A message that explains why an endpoint is invalid and how to fix it; null if it is valid. */
     public static @Nullable String problem(String text) {
         String why = why(text);
         return why == null ? null : "\"" + text + "\" is not an endpoint: " + why;
@@ -60,7 +60,7 @@ public final class Endpoints {
         if (name == null) {
             return ipv6(matcher.group(1)) == null ? "its IPv6 address is not valid; " + example : null;
         }
-        // gRPC reads the host as that of a URI, whose rules for names are stricter than those of DNS.
+        // gRPC parses the host as part of a URI, and URIs have stricter rules for names than DNS.
         if (name.contains("_")) {
             return "gRPC does not accept a host name with an underscore; use another name or the IP address";
         }
@@ -71,7 +71,7 @@ public final class Endpoints {
         }
     }
 
-    /** The address that an IPv6 literal without its zone stands for. Looks nothing up. */
+    /** Parses an IPv6 literal that has no zone. Does no DNS lookup. */
     private static @Nullable InetAddress ipv6(String literal) {
         try {
             return InetAddress.getByName("[" + literal + "]");
@@ -81,9 +81,9 @@ public final class Endpoints {
     }
 
     /**
-     * The endpoint in its usual spelling: IPv6 addresses as RFC 5952 has them, an IPv4 address in an IPv6 one as IPv4.
+     * The canonical form of an endpoint: IPv6 addresses follow RFC 5952, and IPv4-mapped addresses become IPv4.
      *
-     * @throws IllegalArgumentException if it is none; the message says what to write
+     * @throws IllegalArgumentException if the endpoint is invalid; the message says how to fix it
      */
     public static String checked(String text) {
         String problem = problem(text);
@@ -106,7 +106,7 @@ public final class Endpoints {
         return "[" + shortest(address.getAddress()) + zone + "]:" + port;
     }
 
-    /** An IPv6 address in hexadecimal groups; the longest row of zeros, the first if there are several, is left out. */
+    /** Formats an IPv6 address in hexadecimal groups. Omits the longest run of zeros (the first one, on a tie). */
     private static String shortest(byte[] address) {
         int zeros = 0;
         int zerosAt = 0;
@@ -147,7 +147,7 @@ public final class Endpoints {
         return Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1));
     }
 
-    /** Whether only this machine reaches an endpoint. Looks its host up. */
+    /** Whether the endpoint has a loopback address. Resolves the host name. */
     public static boolean isLoopback(String endpoint) {
         try {
             return InetAddress.getByName(host(endpoint)).isLoopbackAddress();
@@ -156,15 +156,16 @@ public final class Endpoints {
         }
     }
 
-    /** The address to listen or connect to. Looks a name up, and is unresolved if that has no address. */
+    /** The address to listen on or connect to. Resolves the host name; the result is unresolved if that fails. */
     public static InetSocketAddress address(String endpoint) {
         return new InetSocketAddress(host(endpoint), port(endpoint));
     }
 
     /**
-     * The endpoint as gRPC wants it for a channel. Brackets and the sign before a zone have to be escaped there.
+     * The gRPC channel target for an endpoint. Escapes brackets and the percent sign before a zone.
      *
-     * @throws IllegalArgumentException if it is none. gRPC would notice later, and keep the threads that it has started by then
+     * @throws IllegalArgumentException if the endpoint is invalid. gRPC would detect this later, and leak the threads
+     *     that it has started by then
      */
     public static String target(String endpoint) {
         return "dns:///"

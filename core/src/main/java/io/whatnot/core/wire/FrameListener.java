@@ -9,9 +9,9 @@ public interface FrameListener<T> {
     /** A frame has arrived. */
     void frame(T frame);
 
-    /** The other direction can take frames again. */
+    /** The stream is ready for sending again. */
     void ready();
 
-    /** The stream is over, in both directions; nothing else is called. */
+    /** The stream has closed in both directions. This is the last callback. */
     void closed(StreamFailure why);
 }

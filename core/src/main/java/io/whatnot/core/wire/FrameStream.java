@@ -10,28 +10,28 @@ import org.jspecify.annotations.Nullable;
  */
 public interface FrameStream<T> {
     /**
-     * The event loop that writes this stream, where frames are best made and sent: then one wake-up serves all that has
-     * come together. Null if there is none, or none is known yet: then the thread that has something to send does it.
+     * The event loop that writes this stream. Build and send frames on it, so that one wake-up handles all pending
+     * items. Null if there is none or it is not known yet; the calling thread then sends the frames itself.
      */
     default @Nullable Executor eventLoop() {
         return null;
     }
 
-    /** Whether a frame sent now would go out soon. When it is not, {@link FrameListener#ready} is told once it is again. */
+    /** Whether a frame sent now would go out soon. If not, {@link FrameListener#ready} is called when that changes. */
     boolean isReady();
 
     /**
-     * Sends a frame; never blocks. Not to be called by two threads at once. What is sent when the stream is not ready is
-     * kept in memory; what is sent when it is closed is dropped.
+     * Sends a frame without blocking. Must not be called concurrently. The frame is buffered in memory if the stream is
+     * not ready, and dropped if the stream is closed.
      */
     void send(T frame);
 
-    /** Ends the stream in good order: what was sent before still arrives. */
+    /** Closes the stream gracefully: frames that were already sent still arrive. */
     void close();
 
     /**
-     * Ends the stream at once and tells the other end why, as soon as that reads. This end's listener is told that the
-     * stream is over, perhaps before this returns and by the same thread.
+     * Aborts the stream. The peer receives the reason when it next reads. The local listener is notified too, possibly
+     * on the calling thread before this method returns.
      */
     void fail(StreamFailure why);
 }

@@ -12,20 +12,20 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Says in this project's words why a call failed: users of a client see these messages, and don't know gRPC. */
+/** Translates gRPC failures into messages for users of a client, who may not know gRPC. */
 final class GrpcFailures {
-    /** What gRPC itself says of a connection that broke. Other descriptions come from the node at the other end. */
+    /** Matches gRPC's own descriptions of a broken connection. Other descriptions come from the remote node. */
     private static final Pattern BROKEN = Pattern.compile(
             "io exception|http/?2|goaway|rst_stream|channel|network closed|end of stream|keepalive",
             Pattern.CASE_INSENSITIVE);
 
-    /** What gRPC says when a connection was closed before either end could speak HTTP/2. */
+    /** gRPC's description of a connection that closed before HTTP/2 started. */
     private static final String AT_ONCE = "Network closed for unknown reason";
 
-    /** What a port with TLS answers to plain text, as the HTTP/2 library reports it: record type 21, version 3. */
+    /** A TLS port's reply to plain text, as the HTTP/2 library reports it: record type 21, version 3. */
     private static final Pattern TLS_ALERT = Pattern.compile("first 5 bytes: 1503");
 
-    /** What the other end says of a certificate, as the JDK reports it, and as OpenSSL does. */
+    /** Matches the peer's TLS alert about a certificate, in the formats of the JDK and OpenSSL. */
     private static final Pattern ALERT = Pattern.compile("fatal alert: \\w+|ALERT_\\w+");
 
     private GrpcFailures() {}
@@ -96,7 +96,7 @@ final class GrpcFailures {
                     + "): show a certificate of an authority that the nodes accept";
         }
         String text = String.valueOf(cause.getMessage());
-        // Netty's, which this module does not depend on.
+        // Match Netty's exceptions by name, because this module does not depend on Netty.
         return switch (cause.getClass().getSimpleName()) {
             case "NotSslRecordException" -> "this port does not use TLS: connect without it";
             case "Http2Exception" ->

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Streams of frames over gRPC's. */
+/** Adapts gRPC streams to frame streams. */
 public final class GrpcStreams {
     private GrpcStreams() {}
 
@@ -27,7 +27,7 @@ public final class GrpcStreams {
      * <p>The stream does not end with the gRPC call that this thread may be serving: a node opens its stream to the leader
      * while it serves one client, and all its clients use it.
      *
-     * @param callingLoop tells the event loop that the current thread belongs to; null if it belongs to none
+     * @param callingLoop returns the current thread's event loop, or null if it has none
      */
     public static <Q, P> FrameStream<Q> client(
             Consumer<ClientResponseObserver<Q, P>> call,
@@ -39,12 +39,12 @@ public final class GrpcStreams {
     }
 
     /**
-     * The server's end: {@code open} is given the way back and tells who listens. To be called on the event loop of the
-     * connection.
+     * The server's end: {@code open} receives the response stream and returns the request listener. Must be called on
+     * the connection's event loop.
      *
-     * @param callingLoop tells the event loop that the current thread belongs to; null if it belongs to none
-     * @param disconnect closes the connection. gRPC would keep what a client has not read until the client reads it
-     * @return what gRPC is to hand the client's frames to
+     * @param callingLoop returns the current thread's event loop, or null if it has none
+     * @param disconnect closes the connection. Otherwise gRPC would buffer unread data until the client reads it
+     * @return the observer to which gRPC passes the client's frames
      */
     public static <Q, P> StreamObserver<Q> server(
             StreamObserver<P> responses,
@@ -56,7 +56,7 @@ public final class GrpcStreams {
         sender.eventLoop = callingLoop.get();
         FrameListener<Q> listener = open.apply(sender);
         AtomicBoolean over = new AtomicBoolean();
-        // gRPC tells of the end of a call only once the client has read it, which one that is cut off may never do.
+        // gRPC reports the end of a call only after the client has read it. An evicted client may never read it.
         sender.onFailing(why -> {
             if (over.compareAndSet(false, true)) {
                 listener.closed(why);
@@ -162,12 +162,12 @@ public final class GrpcStreams {
             failing = told;
         }
 
-        /** The call is over without our doing. */
+        /** Marks the call as ended by the peer or the transport. */
         void stop() {
             unlessStopped(true, () -> {});
         }
 
-        /** A call that has ended throws at whoever sends; closing may come from another thread than sending. */
+        /** Guards the call: sending on an ended call throws, and another thread may close it at any time. */
         private void unlessStopped(boolean stops, Runnable action) {
             lock.lock();
             try {

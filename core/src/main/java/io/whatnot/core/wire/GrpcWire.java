@@ -15,9 +15,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A wire over gRPC: one channel for each endpoint, made by whoever knows how to. */
+/** A wire over gRPC, with one channel per endpoint. The caller supplies the channel factory. */
 public final class GrpcWire implements Wire {
-    /** Whoever asks for a status may give up before. */
+    /** The deadline of a status call. The caller may time out earlier. */
     private static final long STATUS_MILLIS_MAX = 60_000;
 
     private final Function<String, ManagedChannel> connect;
@@ -26,16 +26,16 @@ public final class GrpcWire implements Wire {
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
     /**
-     * A wire over channels of the caller's.
+     * Creates a wire that uses the caller's channels.
      *
      * @param connect opens a channel on which gRPC calls back without changing threads
-     * @param callingLoop tells the event loop that the current thread belongs to; null if it belongs to none
+     * @param callingLoop returns the current thread's event loop, or null if it has none
      */
     public GrpcWire(Function<String, ManagedChannel> connect, Supplier<@Nullable Executor> callingLoop) {
         this(connect, callingLoop, null);
     }
 
-    /** The same, that shows a token with each call. */
+    /** Creates a wire that sends a token with each call. */
     public GrpcWire(
             Function<String, ManagedChannel> connect,
             Supplier<@Nullable Executor> callingLoop,
@@ -101,14 +101,15 @@ public final class GrpcWire implements Wire {
 
     private ManagedChannel channel(String endpoint) {
         ManagedChannel channel = channels.computeIfAbsent(endpoint, connect);
-        // Whoever opens a stream has decided to try now; gRPC's own pause between attempts is not for us.
+        // The caller has decided to connect now, so skip gRPC's own reconnect backoff.
         channel.resetConnectBackoff();
         return channel;
     }
 
     /**
-     * A channel in which an unexpected exception was thrown, for want of a thread perhaps, refuses all calls from then on: gRPC
-     * calls that panic. The next stream gets a new channel. If there is a bearer, it says whether another token may help.
+     * Wraps a listener so that the next stream gets a new channel after a gRPC panic. A channel panics on an unexpected
+     * exception, such as a failure to create a thread, and then refuses all calls. The bearer, if any, decides whether
+     * a new token may help.
      */
     private <T> FrameListener<T> replacing(
             String endpoint, ManagedChannel channel, @Nullable Bearer bearer, FrameListener<T> listener) {

@@ -1,11 +1,11 @@
 package io.whatnot.core.wire;
 
-/** Where a stream comes from, as far as the node itself can tell; nothing that the other end says goes into it. */
+/** The origin of a stream, as the node itself determines it. Never based on claims of the peer. */
 public enum Origin {
     /** From this process, or by loopback from this machine. */
     HERE,
-    /** From the address of a machine that the configuration names as a node's. */
+    /** From an address that the configuration lists for a node. */
     NODE,
-    /** From anywhere else, or from where that is not known. */
+    /** From any other address, or from an unknown address. */
     ELSEWHERE
 }

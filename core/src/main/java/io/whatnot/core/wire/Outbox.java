@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Queues the items that many threads send into one stream. What is queued goes out in as few frames as it fits into, without
- * delay when nothing else is queued. The stream's event loop makes and sends the frames; a stream without one is served by
- * the thread that adds items.
+ * Queues the items that many threads send to one stream, and batches them into as few frames as possible. An item is
+ * sent without delay if the queue is empty. The stream's event loop builds and sends the frames. Without an event loop,
+ * the thread that adds the items sends them.
  *
  * @param <I> items
  * @param <F> frames
@@ -23,13 +23,13 @@ import org.slf4j.LoggerFactory;
 public final class Outbox<I, F> {
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
 
-    /** About the most bytes of a frame. */
+    /** The approximate maximum size of a frame, in bytes. */
     private static final int BYTES_MAX = 256 << 10;
 
-    /** With fewer bytes than this on their way, gRPC never tells that it has sent them. */
+    /** With fewer bytes than this in flight, gRPC never reports that it has sent them. */
     private static final int TOLD_FROM_BYTES = 32 << 10;
 
-    /** After so many frames other streams of the event loop have their turn. */
+    /** The number of frames to send before yielding to other streams of the event loop. */
     private static final int TURN = 64;
 
     private final FrameStream<F> stream;
@@ -39,17 +39,17 @@ public final class Outbox<I, F> {
     private final Queue<I> items = new ConcurrentLinkedQueue<>();
     private final AtomicInteger rounds = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
-    /** What was sent since the stream was ready: it may still be in this process. */
+    /** The bytes sent since the stream was last ready. They may still be buffered in this process. */
     private volatile long sentBytes;
 
     private volatile boolean closed;
 
     /**
-     * An outbox for a stream that nobody else sends into.
+     * Creates an outbox, which must be the only sender on the stream.
      *
      * @param pack makes a frame of items
      * @param size about how many bytes an item takes
-     * @param itemsMax the most items of a frame
+     * @param itemsMax the maximum number of items in a frame
      */
     public Outbox(FrameStream<F> stream, Function<List<I>, F> pack, ToIntFunction<I> size, int itemsMax) {
         this.stream = stream;
@@ -58,30 +58,30 @@ public final class Outbox<I, F> {
         this.itemsMax = itemsMax;
     }
 
-    /** About how many bytes wait to be sent. Whoever adds keeps that within bounds. */
+    /** The approximate number of queued bytes. Callers that add items must limit it. */
     public long bytes() {
         return bytes.get();
     }
 
-    /** About how many bytes the other end has not read: those that wait to be sent, and those that were sent and wait in the transport. */
+    /** The approximate number of bytes that the peer has not read: queued here, or buffered in the transport. */
     public long unreadBytes() {
         long sent = sentBytes;
         return bytes.get() + (sent < TOLD_FROM_BYTES || !stream.isReady() ? sent : 0);
     }
 
-    /** Adds an item and has it sent. */
+    /** Queues an item and triggers sending. */
     public void add(I item) {
         queue(item);
         send();
     }
 
-    /** Adds items and has them sent, in as few frames as they fit into. */
+    /** Queues items and triggers sending, in as few frames as possible. */
     public void addAll(List<I> more) {
         more.forEach(this::queue);
         send();
     }
 
-    /** Adds an item that may wait for others: it goes out with the next {@link #send}. */
+    /** Queues an item until the next {@link #send}, so that it can share a frame with other items. */
     public void queue(I item) {
         bytes.addAndGet(size.applyAsInt(item));
         items.add(item);
@@ -90,7 +90,7 @@ public final class Outbox<I, F> {
         }
     }
 
-    /** The stream is over: drops what waits, and whatever is added from now on. */
+    /** Drops all queued and future items, because the stream has ended. */
     public void close() {
         closed = true;
         sentBytes = 0;
@@ -103,7 +103,7 @@ public final class Outbox<I, F> {
         }
     }
 
-    /** Has everything sent that is queued, as far as the stream is ready; to be called again when it has become ready. */
+    /** Sends queued items while the stream is ready. Call it again when the stream becomes ready. */
     public void send() {
         if (rounds.getAndIncrement() == 0) {
             Executor eventLoop = stream.eventLoop();
@@ -133,7 +133,7 @@ public final class Outbox<I, F> {
         stream.fail(new StreamFailure(StreamFailure.Kind.PROTOCOL, "internal error: " + why));
     }
 
-    /** Sends what is queued; false if it stopped after that many frames, with more to send. */
+    /** Sends queued items. Returns false if items remain after {@code framesMax} frames. */
     private boolean drain(int framesMax) {
         int seen = rounds.get();
         int frames = 0;
@@ -144,11 +144,11 @@ public final class Outbox<I, F> {
                         return false;
                     }
                     List<I> batch = next();
-                    if (!batch.isEmpty()) { // nobody has closed it in between
+                    if (!batch.isEmpty()) { // empty after a concurrent close
                         stream.send(pack.apply(batch));
                     }
                 }
-            } catch (Throwable e) { // whatever it is, the next stream is to be served
+            } catch (Throwable e) { // no failure may stop the thread from serving other streams
                 fail(e);
             }
             seen = rounds.addAndGet(-seen);

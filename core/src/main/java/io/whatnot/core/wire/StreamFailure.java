@@ -3,26 +3,26 @@ package io.whatnot.core.wire;
 /**
  * Why a stream ended.
  *
- * @param kind what sort of end
- * @param message the same for people
+ * @param kind the kind of failure
+ * @param message a human-readable description
  */
 public record StreamFailure(Kind kind, String message) {
-    /** The sorts of end, by what the other end should make of it. */
+    /** The kinds of failure, grouped by how the receiver should react. */
     public enum Kind {
-        /** It was closed in good order. */
+        /** The stream was closed gracefully. */
         CLOSED,
-        /** The other end can't be reached, or went away. Another node may do. */
+        /** The peer is unreachable or has disconnected. Another node may work. */
         UNREACHABLE,
-        /** The other end refuses to talk to this one; trying again is of no use. */
+        /** The peer refused the stream. Retrying does not help. */
         REFUSED,
-        /** The other end does not accept what this one has shown of who it is. Another token may do. */
+        /** The peer rejected the credentials. Another token may work. */
         UNAUTHENTICATED,
-        /** The other end sent what is not of this protocol, or more than it may. */
+        /** The peer violated the protocol or sent more than allowed. */
         PROTOCOL,
         /** The other end did not read what was sent to it. */
         TOO_SLOW
     }
 
-    /** The end of a stream that was closed in good order. */
+    /** The end of a stream that was closed gracefully. */
     public static final StreamFailure CLOSED = new StreamFailure(Kind.CLOSED, "closed");
 }

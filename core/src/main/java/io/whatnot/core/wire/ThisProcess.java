@@ -4,16 +4,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** This process, as people find it again. */
+/** A name by which operators can identify this process. */
 public final class ThisProcess {
     private static final Path LINUX = Path.of("/proc/sys/kernel/hostname");
     private static final int HOST_CHARACTERS_MAX = 64;
 
     private ThisProcess() {}
 
-    /** Its id and its machine, as in {@code 4711@web-1}; the id alone if the machine's name is not known. Asks no name server. */
+    /** The process id and host, as in {@code 4711@web-1}; only the id if the host is unknown. Does no DNS lookup. */
     public static String name() {
-        String host = host().replaceAll("[^A-Za-z0-9._-]", ""); // whatever a variable has, the name must be valid
+        String host = host().replaceAll("[^A-Za-z0-9._-]", ""); // an environment variable may have invalid characters
         String known = host.substring(0, Math.min(host.length(), HOST_CHARACTERS_MAX));
         return ProcessHandle.current().pid() + (known.isEmpty() ? "" : "@" + known);
     }

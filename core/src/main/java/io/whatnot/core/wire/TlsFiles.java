@@ -54,7 +54,7 @@ public final class TlsFiles implements AutoCloseable {
     /**
      * Reads the files.
      *
-     * @param certificate the certificate of this process, with those between it and the authority; null if it has none
+     * @param certificate the certificate of this process, with its intermediate certificates; null if it has none
      * @param key the key of that certificate, as PKCS #8, without a password; null exactly if there is no certificate
      * @param authorities the certificates of the authorities that are trusted; null for those that the JDK trusts
      * @throws IOException if a file is missing or is no such PEM file; the message names the file
@@ -72,21 +72,21 @@ public final class TlsFiles implements AutoCloseable {
         });
         try {
             own = certificate == null || key == null ? null : identity(certificate.toFile(), key.toFile());
-            trust(Verification.CERTIFICATE_ONLY_VERIFICATION, null); // to find what is wrong with the file now
+            trust(Verification.CERTIFICATE_ONLY_VERIFICATION, null); // fail early if the file is invalid
         } catch (IOException | RuntimeException e) {
             close();
             throw e;
         }
     }
 
-    /** What a server shows that clients connect to. They may show a certificate, or must. */
+    /** Server credentials for client connections. A client certificate is either optional or required. */
     public ServerCredentials forClients(boolean certificateRequired) throws IOException {
         return server(
                 certificateRequired ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL,
                 trust(Verification.CERTIFICATE_ONLY_VERIFICATION, null));
     }
 
-    /** What a server shows that only nodes of that cluster may connect to. */
+    /** Server credentials that accept only nodes of the given cluster. */
     public ServerCredentials forNodes(String cluster) throws IOException {
         return server(ClientAuth.REQUIRE, trust(Verification.CERTIFICATE_ONLY_VERIFICATION, new NodesOnly(cluster)));
     }
@@ -96,12 +96,12 @@ public final class TlsFiles implements AutoCloseable {
         return client(trust(Verification.CERTIFICATE_AND_HOST_NAME_VERIFICATION, null));
     }
 
-    /** For connections to nodes of that cluster, by whatever address. */
+    /** For connections to nodes of the given cluster. The host name is not verified. */
     public ChannelCredentials toNodes(String cluster) throws IOException {
         return client(trust(Verification.CERTIFICATE_ONLY_VERIFICATION, new NodesOnly(cluster)));
     }
 
-    /** Ends the checks of the files. */
+    /** Stops checking the files for changes. */
     @Override
     public void close() {
         checks.shutdownNow();
@@ -170,7 +170,7 @@ public final class TlsFiles implements AutoCloseable {
         }
     }
 
-    /** Of two files that are replaced one after the other, one may still be the old one. */
+    /** Checks that the key matches the certificate. During a rotation, one of the two files may still be old. */
     private static void requireMatch(PublicKey certified, PrivateKey own) throws GeneralSecurityException {
         String algorithm = switch (own.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
@@ -219,7 +219,7 @@ public final class TlsFiles implements AutoCloseable {
         void run() throws IOException, GeneralSecurityException;
     }
 
-    /** Reads files again when one of them has changed. If that fails, half written perhaps, it is tried again with the next check. */
+    /** Reloads the files when one changes. If that fails, as on a half-written file, the next check retries. */
     private void whenChanged(Update update, File... files) {
         long[] seen = new long[files.length];
         for (int i = 0; i < files.length; i++) {
@@ -258,7 +258,7 @@ public final class TlsFiles implements AutoCloseable {
         }
     }
 
-    /** Accepts certificates of the cluster's nodes alone. */
+    /** Accepts only certificates of the cluster's nodes. */
     private record NodesOnly(String cluster) implements SslSocketAndEnginePeerVerifier {
         @Override
         public void verifyPeerCertificate(X509Certificate[] chain, String authType, Socket socket)

@@ -3,15 +3,15 @@ package io.whatnot.core.wire;
 import io.grpc.ManagedChannel;
 import java.util.concurrent.CompletableFuture;
 
-/** Where a client has its tokens from, with which it shows nodes who it is. */
+/** Supplies the tokens with which a client authenticates to nodes. */
 public interface Tokens {
     /**
-     * A token for one call, soon. Must not block.
+     * Returns a token for one call, asynchronously. Must not block.
      *
-     * @param channel to the node that is called, which may be asked for one
+     * @param channel the channel to the called node, which can be used to request a token
      */
     CompletableFuture<String> next(ManagedChannel channel);
 
-    /** A node did not accept that token. Tells whether another may do, so that it is worth trying again. */
+    /** Called when a node rejects a token. Returns whether a retry with a new token may succeed. */
     boolean mayDoBetter(String refused);
 }

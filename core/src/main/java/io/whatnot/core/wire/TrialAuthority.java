@@ -18,14 +18,15 @@ import java.util.stream.Collectors;
 
 /**
  * A private certificate authority in a folder, for trials and tests. It issues certificates with the JDK's {@code keytool}, and
- * writes them as the PEM files that nodes and clients read. Whoever can read the folder can make certificates that the cluster accepts.
+ * writes them as the PEM files that nodes and clients read. Read access to the folder is enough to issue certificates
+ * that the cluster accepts.
  */
 public final class TrialAuthority {
     private static final String AUTHORITY = "authority";
-    /** Protects nothing: who can read the key store can read this too. A key store has to have a password. */
-    /** An hour ago: a clock that is a little behind must not find a new certificate not yet valid. */
+    /** Backdates certificates by an hour, so that they are valid on a machine whose clock is slightly behind. */
     private static final String NOW = "-1H";
 
+    /** Not a secret, and protects nothing. A key store must have a password. */
     private static final String PASSWORD = "whatnot-trial";
 
     private static final Base64.Encoder PEM = Base64.getMimeEncoder(64, new byte[] {'\n'});
@@ -39,7 +40,7 @@ public final class TrialAuthority {
     }
 
     /**
-     * The authority in a folder; makes both if they are not there.
+     * Opens the authority in a folder. Creates the folder and the authority if they do not exist.
      *
      * @throws IOException if they can't be made or read
      */
@@ -90,7 +91,8 @@ public final class TrialAuthority {
     }
 
     /**
-     * The same for a certificate that becomes valid in so many days, or did so long ago, to see what nodes make of it.
+     * Issues a client certificate that becomes valid in {@code validInDays} days (negative for the past), to test how
+     * nodes handle it.
      *
      * @throws IOException if it can't be made
      */

@@ -5,31 +5,31 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Limits what all clients together have not read. Each client has a limit of its own, but there may be thousands of clients. When the sum is too large, the
- * client that has left the most unread is cut off. Redis calls this client eviction.
+ * Limits the total unread bytes of all clients. Each client has its own limit, but there may be thousands of clients.
+ * When the total is too large, the client with the most unread bytes is disconnected. Redis calls this client eviction.
  */
 public final class UnreadBytes {
-    /** What a client has not read is counted from this size on. */
+    /** Clients with fewer unread bytes than this are not counted. */
     private static final long COUNTED_FROM = 32 << 10;
 
-    /** Somebody who is sent more than he may have read. */
+    /** A client that may have unread data. */
     public interface Client {
-        /** About how many bytes he has not read. */
+        /** The approximate number of bytes that the client has not read. */
         long unreadBytes();
 
-        /** Ends his connection, and frees the memory. A second call does nothing. */
+        /** Closes the client's connection and frees the memory. A second call does nothing. */
         void cutOff(StreamFailure why);
     }
 
     private final long max;
     private final Set<Client> counted = ConcurrentHashMap.newKeySet();
 
-    /** Nobody has anything unread. */
+    /** Creates a tracker that allows {@code max} unread bytes in total. */
     public UnreadBytes(long max) {
         this.max = max;
     }
 
-    /** To be called whenever a client was sent something. It costs nothing for a client who reads. */
+    /** Must be called after every send to a client. It is cheap for a client that keeps up. */
     public void sentTo(Client client) {
         if (client.unreadBytes() < COUNTED_FROM) {
             return;
@@ -42,7 +42,7 @@ public final class UnreadBytes {
             long bytes = each.unreadBytes();
             if (bytes < COUNTED_FROM) {
                 forget(each);
-                if (each.unreadBytes() >= COUNTED_FROM) { // he was sent something meanwhile
+                if (each.unreadBytes() >= COUNTED_FROM) { // another thread has sent more data meanwhile
                     counted.add(each);
                 }
             }
@@ -59,7 +59,7 @@ public final class UnreadBytes {
         }
     }
 
-    /** The client is gone. */
+    /** Stops tracking a client. */
     public void forget(Client client) {
         counted.remove(client);
     }

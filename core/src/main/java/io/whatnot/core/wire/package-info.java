@@ -1,7 +1,7 @@
 /**
- * How frames get from a client to a node and back, whatever carries them: gRPC between processes, a plain call within
- * one. Both ends see the same two things: a {@link io.whatnot.core.wire.FrameStream} to send into and a {@link
- * io.whatnot.core.wire.FrameListener} that is told what arrives.
+ * Transports frames between clients and nodes: over gRPC between processes, or by direct calls within a process. Each
+ * end sends to a {@link io.whatnot.core.wire.FrameStream} and receives through a
+ * {@link io.whatnot.core.wire.FrameListener}.
  */
 @NullMarked
 package io.whatnot.core.wire;
