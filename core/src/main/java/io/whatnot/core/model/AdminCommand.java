@@ -55,7 +55,7 @@ public sealed interface AdminCommand extends Command {
             settings = List.copyOf(settings);
             Rules.between("number of settings", settings.size(), 1, SETTINGS_MAX);
             if (settings.stream().map(Setting::name).distinct().count() < settings.size()) {
-                throw new IllegalArgumentException("settings " + settings + " name one twice");
+                throw new IllegalArgumentException("settings " + settings + " contain the same name twice");
             }
         }
 
@@ -141,8 +141,8 @@ public sealed interface AdminCommand extends Command {
             if ((action == MemberAction.REPLACE) == other.isEmpty()) {
                 throw new IllegalArgumentException(
                         action == MemberAction.REPLACE
-                                ? "REPLACE names nobody to put in the place of " + member
-                                : action + " is about one member, and names " + other + " besides");
+                                ? "REPLACE needs a replacement for " + member
+                                : action + " takes only one member, but also names " + other);
             }
         }
     }

@@ -42,7 +42,7 @@ public sealed interface ClusterCommand extends Command {
         public Rejoined {
             Rules.text("voter", voter, VOTER_MAX);
             if (voter.isEmpty()) {
-                throw new IllegalArgumentException("voter is empty; it is to name one");
+                throw new IllegalArgumentException("voter is empty; specify the name of a voter");
             }
             Rules.between("incarnation", incarnation, 1, Long.MAX_VALUE);
             Rules.between("term", term, 1, Long.MAX_VALUE);

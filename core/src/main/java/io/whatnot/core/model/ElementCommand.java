@@ -118,10 +118,10 @@ public sealed interface ElementCommand extends Command {
             }
             if (condition.ifPresent()) {
                 throw new IllegalArgumentException(
-                        "a delete need not ask for the element to be present: without it, it is refused anyway");
+                        "a delete can't use ifPresent: it always fails if the element is not present");
             }
             if (path.isRoot() && !recursive) {
-                throw new IllegalArgumentException("the root is always registered; drop the namespace to be rid of it");
+                throw new IllegalArgumentException("the root is always registered; drop the namespace to remove it");
             }
         }
     }

@@ -43,11 +43,11 @@ public sealed interface LeaseCommand extends Command {
 
         private static void checkTogether(List<Target> targets) {
             if (targets.stream().map(Target::path).distinct().count() < targets.size()) {
-                throw new IllegalArgumentException("targets " + targets + " name a path twice; ask for the stronger");
+                throw new IllegalArgumentException("targets " + targets + " name a path twice; keep the stronger lock");
             }
             if (targets.stream().anyMatch(Target::isClaim)) {
                 throw new IllegalArgumentException(
-                        "targets " + targets + " claim slots among others; ask for a claim by itself");
+                        "targets " + targets + " mix a claim with other targets; ask for a claim by itself");
             }
         }
 

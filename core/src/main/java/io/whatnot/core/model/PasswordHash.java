@@ -71,7 +71,7 @@ public record PasswordHash(String text) {
                     .generateSecret(spec)
                     .getEncoded();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JDK has no PBKDF2WithHmacSHA512, which every JDK is to have", e);
+            throw new IllegalStateException("this JDK has no PBKDF2WithHmacSHA512, which password hashing needs", e);
         } finally {
             spec.clearPassword();
         }

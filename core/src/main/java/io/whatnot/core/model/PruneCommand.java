@@ -48,7 +48,7 @@ public sealed interface PruneCommand extends Command {
                         IDLE_AFTER_MILLIS_MAX);
             } else if (retainValues) {
                 throw new IllegalArgumentException(
-                        "a policy by which nothing is pruned retains all values anyway; leave that out");
+                        "a policy that never prunes retains all values anyway; omit retainValues");
             }
         }
 

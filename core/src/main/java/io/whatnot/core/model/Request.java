@@ -42,7 +42,7 @@ public record Request(long session, long sequence, long mark, List<Long> ended, 
         if (command instanceof LeaseCommand.Acquire acquire
                 && acquire.targets().get(0).pool() != null) {
             throw new IllegalArgumentException(
-                    "the request for " + acquire.targets() + " names a pool; which one serves a claim is found out");
+                    "the request for " + acquire.targets() + " names a pool; omit it, the cluster selects the pool");
         }
         if (command instanceof LeaseCommand.Cancel cancel) {
             Rules.askedBefore("cancel", cancel.request(), sequence);

@@ -52,7 +52,7 @@ final class Rules {
     static void askedBefore(String verb, long earlier, long sequence) {
         if (earlier >= sequence) {
             throw new IllegalArgumentException(
-                    "request " + sequence + " can't " + verb + " " + earlier + ": only what was asked for before");
+                    "request " + sequence + " can't " + verb + " " + earlier + ": it is not an earlier request");
         }
     }
 

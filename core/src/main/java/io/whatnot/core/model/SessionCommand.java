@@ -172,7 +172,7 @@ public sealed interface SessionCommand extends Command {
             }
             if (lease.isClaim() && lease.targets().get(0).pool() == null) {
                 throw new IllegalArgumentException(
-                        "the claim of " + lease.targets() + " does not say of which pool it is held");
+                        "the claim of " + lease.targets() + " does not name the pool that granted it");
             }
         }
     }

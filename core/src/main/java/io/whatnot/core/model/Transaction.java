@@ -276,6 +276,6 @@ public record Transaction(String namespace, List<Compare> compares, List<Operati
         return new IllegalArgumentException(
                 "operations " + (inOrder ? one : other) + " and " + (inOrder ? other : one) + " of \"" + list
                         + "\" are in conflict over " + other.path()
-                        + ": what comes of both depends on their order; leave one out, or make it another transaction");
+                        + ": the result depends on their order; remove one, or move it to another transaction");
     }
 }

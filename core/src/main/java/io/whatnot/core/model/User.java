@@ -39,8 +39,8 @@ public record User(
         Rules.text("name of the user", name, NAME_MAX);
         if (!name.equals(name.strip()) || name.chars().anyMatch(User::isInvisible)) {
             throw new IllegalArgumentException(
-                    "the name of the user begins or ends with a space, or has a character that nobody sees, and so looks like"
-                            + " another; leave these out");
+                    "the name of the user begins or ends with a space, or has an invisible character, so it may look like"
+                            + " another name; remove these characters");
         }
         if (name.isBlank()) {
             throw new IllegalArgumentException("the name of the user is empty; give one");

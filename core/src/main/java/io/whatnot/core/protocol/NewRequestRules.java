@@ -27,7 +27,7 @@ final class NewRequestRules {
 
     private static void secret(V1.Secret secret) {
         if (secret.getHigh() == 0 && secret.getLow() == 0) {
-            throw new IllegalArgumentException("the session's secret is missing or 0; send 128 random bits, for clients"
+            throw new IllegalArgumentException("the session's secret is missing or 0; send 128 random bits, since clients"
                     + " with the same secret share one session");
         }
     }
@@ -51,8 +51,8 @@ final class NewRequestRules {
     private static void condition(boolean present, V1.Condition condition) {
         if (present && condition.equals(V1.Condition.getDefaultInstance())) {
             throw new IllegalArgumentException(
-                    "the condition is empty: if_version 0 asks for nothing; leave the condition"
-                            + " out to write in any case, or set if_absent to write only what is not there");
+                    "the condition is empty: if_version 0 checks nothing; leave the condition"
+                            + " out to always write, or set if_absent to write only if the element does not exist");
         }
     }
 }

@@ -448,7 +448,7 @@ public final class RequestCodec {
             case MEMBER_ACTION_REPLACE -> AdminCommand.MemberAction.REPLACE;
             case MEMBER_ACTION_TRANSFER -> AdminCommand.MemberAction.TRANSFER;
             case MEMBER_ACTION_NONE, UNRECOGNIZED ->
-                throw new UnsupportedException("the change of members is of no kind that is known here");
+                throw new UnsupportedException("the member action is missing, or unknown to this version");
         };
     }
 

@@ -94,7 +94,7 @@ final class TransactionCodec {
                 V1.LeaseName held = known(compare.getHeld());
                 yield new Compare.Held(new LeaseId(held.getSession(), held.getSequence()));
             }
-            case KIND_NOT_SET -> throw new IllegalArgumentException("a compare says nothing that is to hold");
+            case KIND_NOT_SET -> throw new IllegalArgumentException("a compare has no condition; set its kind");
         };
     }
 
@@ -125,14 +125,14 @@ final class TransactionCodec {
                 requireNone(operation.getDelete().getNamespace());
                 yield new Operation.Change(ElementCodec.decode(operation.getDelete(), namespace));
             }
-            case KIND_NOT_SET -> throw new IllegalArgumentException("an operation of the transaction does nothing");
+            case KIND_NOT_SET -> throw new IllegalArgumentException("an operation of the transaction is empty");
         };
     }
 
     private static void requireNone(String namespace) {
         if (!namespace.isEmpty()) {
             throw new IllegalArgumentException("an operation of a transaction names a namespace, \"" + namespace
-                    + "\": leave it empty, it is the transaction's");
+                    + "\": leave it empty, operations use the namespace of the transaction");
         }
     }
 }

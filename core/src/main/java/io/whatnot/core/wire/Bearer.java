@@ -39,7 +39,7 @@ final class Bearer extends CallCredentials {
                 call.fail(
                         status.getCode() == Status.Code.UNKNOWN
                                 ? Status.UNAUTHENTICATED
-                                        .withDescription("there is no token to show: " + cause.getMessage())
+                                        .withDescription("could not get a token: " + cause.getMessage())
                                         .withCause(cause)
                                 : status);
             }

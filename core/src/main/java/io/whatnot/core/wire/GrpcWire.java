@@ -83,7 +83,7 @@ public final class GrpcWire implements Wire {
 
             @Override
             public void onCompleted() {
-                reply.completeExceptionally(new IllegalStateException("no status came"));
+                reply.completeExceptionally(new IllegalStateException("the node sent no status"));
             }
         };
         Context.ROOT.run(() -> stub.status(V1.StatusRequest.getDefaultInstance(), observer));

@@ -182,7 +182,7 @@ public final class TlsFiles implements AutoCloseable {
         byte[] signed = signature.sign();
         signature.initVerify(certified);
         if (!signature.verify(signed)) {
-            throw new KeyException("the key is that of another certificate");
+            throw new KeyException("the key belongs to another certificate");
         }
     }
 
@@ -242,7 +242,7 @@ public final class TlsFiles implements AutoCloseable {
                         LOG.info("{} was read again", files[0]);
                     } catch (IOException | GeneralSecurityException | RuntimeException e) {
                         LOG.warn(
-                                "{} has changed and can't be used; what it had before stays: {}",
+                                "{} has changed but can't be loaded; its previous content stays in use: {}",
                                 files[0],
                                 e.getMessage());
                     }

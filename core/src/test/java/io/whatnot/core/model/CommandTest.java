@@ -101,7 +101,7 @@ class CommandTest {
                     .isEqualTo("n1");
             refused("member is empty", () -> new AdminCommand.ChangeMembers(action, "", replaces ? "n2" : ""));
             refused(
-                    replaces ? "names nobody to put in the place of n1" : "names n2 besides",
+                    replaces ? "needs a replacement for n1" : "also names n2",
                     () -> new AdminCommand.ChangeMembers(action, "n1", replaces ? "" : "n2"));
         }
     }

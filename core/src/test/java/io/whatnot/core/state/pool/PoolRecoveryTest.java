@@ -153,7 +153,7 @@ class PoolRecoveryTest {
                         new Result.Granted(new LeaseId(ann.session(), 1), new Token(1), 0),
                         0,
                         Target.claim(AbsolutePath.ROOT, 1)))
-                .hasMessageContaining("does not say of which pool");
+                .hasMessageContaining("does not name the pool");
     }
 
     // ---- images
