@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes inside an application, for the SDK. Unlike {@link NodeMain} it changes nothing that belongs to the whole process. */
+/** Starts embedded nodes for the SDK. Unlike {@link NodeMain}, it changes no process-wide settings. */
 public final class ApplicationNodes implements NodeStarter {
     @Override
     public EmbeddedNode start(

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 
-/** What a node logs: the levels of loggers, from the file {@code log.properties} beside the node's configuration. */
+/** Reads log levels from the file {@code log.properties} next to the node's configuration file. */
 final class LogLevels {
     private static final List<String> LEVELS = List.of("trace", "debug", "info", "warn", "error", "off");
 
     private LogLevels() {}
 
     /**
-     * The levels, by the names that the properties of SLF4J's simple logger have. None if the file is not there.
+     * Returns the levels, keyed by the property names of SLF4J's simple logger. Empty if the file does not exist.
      *
      * @param configuration the node's configuration file; it is not read
      * @throws IOException if the file can't be read, or a level in it is wrong. The message says what to do

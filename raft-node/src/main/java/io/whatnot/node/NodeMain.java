@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /**
- * A node as a program. Exit codes: 0 stopped as asked, 1 it could not start or go on, 2 its configuration is wrong.
+ * Runs a node as a program. Exit codes: 0 stopped on request, 1 could not start or continue, 2 invalid configuration.
  */
 public final class NodeMain {
     private static final String WITHOUT = "--force-new-quorum-without=";
@@ -117,7 +117,7 @@ public final class NodeMain {
                 Thread.currentThread().interrupt();
             }
             if (fatal.get() == null) {
-                // To be stopped is no failure; left alone, the JVM would tell the signal that ended it.
+                // A requested stop is not a failure. By default, the JVM's exit code would report the signal.
                 System.out.flush();
                 System.err.flush();
                 Runtime.getRuntime().halt(0);
@@ -153,7 +153,7 @@ public final class NodeMain {
         System.setProperty("com.google.protobuf.use_unsafe_pre22_gencode", "true");
     }
 
-    /** Readable lines, unless somebody has set it up otherwise. Before the first logger is made. */
+    /** Sets logging defaults, unless the user has set other values. Call it before the first logger is created. */
     private static void setUpLogging(List<String> arguments) throws IOException {
         for (String argument : arguments) {
             if (argument.startsWith("--config=")) {
@@ -167,7 +167,7 @@ public final class NodeMain {
         set("showShortLogName", "true");
         set("levelInBrackets", "true");
         set("log.com.alipay", "error");
-        // It reports each lost leadership as an error. What is a problem, this node reports in its own words.
+        // NodeImpl logs each lost leadership as an error. This node logs the real problems itself.
         set("log.com.alipay.sofa.jraft.core.NodeImpl", "off");
         set("log.io.grpc", "warn");
         set("log.io.scalecube", "error"); // it warns of each node that does not answer at once

@@ -22,15 +22,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the process when its heap is exhausted. An OutOfMemoryError ends one thread, or is caught by a library, and leaves a
- * node that looks healthy and does not work. The JVM's flag {@code -XX:+ExitOnOutOfMemoryError} prevents that, but it can't be
- * set once the JVM runs, and whoever starts a node by hand forgets it.
+ * Exits the process when its heap is exhausted. An OutOfMemoryError ends one thread, or is caught by a library, and
+ * leaves a node that looks healthy but does not work. The JVM flag {@code -XX:+ExitOnOutOfMemoryError} prevents that,
+ * but it can't be set at run time, and is easy to forget when starting a node by hand.
  *
- * <p>The process ends when a full collection has freed nothing, for only then does the JVM throw that error, whoever catches
- * it; when a thread of this class can't allocate; and when nobody catches the error.
+ * <p>The process exits when a full collection frees nothing. The JVM throws the error only then, so this also covers
+ * errors that are caught. It also exits when a thread of this class can't allocate, and when the error is uncaught.
  */
 final class OutOfMemoryExit {
-    /** The JVM's own for {@code -XX:+ExitOnOutOfMemoryError}. */
+    /** The exit code that the JVM uses for {@code -XX:+ExitOnOutOfMemoryError}. */
     static final int EXIT_CODE = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(OutOfMemoryExit.class);
@@ -39,7 +39,7 @@ final class OutOfMemoryExit {
     private static final int PROBE_BYTES = 64 << 10;
     private static final String FULL_COLLECTION = "end of major GC";
 
-    /** Causes of full collections that say nothing of the memory there is. */
+    /** Causes of full collections that do not indicate a shortage of heap. */
     private static final Set<String> NOT_FOR_HEAP = Set.of(
             "System.gc()",
             "Diagnostic Command",
@@ -53,7 +53,7 @@ final class OutOfMemoryExit {
             .map(MemoryPoolMXBean::getName)
             .collect(Collectors.toUnmodifiableSet());
 
-    /** Made beforehand: there is no memory left to make it when it is needed. */
+    /** Allocated in advance, because no memory is left when the message is needed. */
     private static final byte[] MESSAGE = ("The node's heap is full, so the process exits with code " + EXIT_CODE
                     + ". Start it again with more heap (-Xmx), or delete elements first.\n")
             .getBytes(StandardCharsets.UTF_8);
@@ -86,12 +86,12 @@ final class OutOfMemoryExit {
         return jvm != null && Boolean.parseBoolean(jvm.getVMOption(FLAG).getValue());
     }
 
-    /** The machine lets the process have no more threads: that passes, and the heap is fine. */
+    /** Whether the process has reached its thread limit. That is temporary, and the heap is fine. */
     private static boolean isAboutThreads(Throwable failure) {
         return String.valueOf(failure.getMessage()).contains("native thread");
     }
 
-    /** Looks at a collection: the JVM throws an OutOfMemoryError only after a full one that could free nothing. */
+    /** Checks a collection. The JVM throws an OutOfMemoryError only after a full collection that freed nothing. */
     private static void collected(Notification event) {
         if (!event.getType().equals(GarbageCollectionNotificationInfo.GARBAGE_COLLECTION_NOTIFICATION)) {
             return;
@@ -116,7 +116,7 @@ final class OutOfMemoryExit {
                 .sum();
     }
 
-    /** While the heap stays full nobody can be told of collections: then this fails. */
+    /** Allocates periodically. A heap that stays full prevents GC notifications, but makes this allocation fail. */
     private static void probe() {
         long probed = 0;
         try {
@@ -135,7 +135,7 @@ final class OutOfMemoryExit {
         try (FileOutputStream err = new FileOutputStream(FileDescriptor.err)) {
             err.write(MESSAGE);
         } catch (IOException | OutOfMemoryError e) {
-            // The exit code says it too.
+            // The exit code still reports the cause.
         } finally {
             Runtime.getRuntime().halt(EXIT_CODE);
         }

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
 public final class WhatnotNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WhatnotNode.class);
 
-    /** Of the JVM, of the log, and to and from other nodes. */
+    /** File descriptors for the JVM, the log, and connections to and from other nodes. */
     private static final int DESCRIPTORS_BESIDES = 100;
 
     private static final long CLIENTS_MOVE_MILLIS = 300;
@@ -142,9 +142,9 @@ public final class WhatnotNode implements AutoCloseable {
     }
 
     /**
-     * Starts a node; it takes part in its cluster from when this returns.
+     * Starts a node. The node takes part in its cluster once this method returns.
      *
-     * @param fatal told when the node can't go on by itself; it is then to be closed
+     * @param fatal called when the node can't continue; the caller must then close the node
      * @throws IOException if its folder or its addresses can't be used
      */
     public static WhatnotNode start(NodeConfig config, FatalError fatal) throws IOException {
@@ -152,21 +152,21 @@ public final class WhatnotNode implements AutoCloseable {
     }
 
     /**
-     * Starts a node that is as older software would be, which supports feature levels up to that one only: for tests of
-     * clusters of several versions.
+     * Starts a node that supports feature levels only up to {@code levelMax}, like an older version. For tests of
+     * mixed-version clusters.
      *
-     * @param fatal told when the node can't go on by itself; it is then to be closed
+     * @param fatal called when the node can't continue; the caller must then close the node
      * @throws IOException if its folder or its addresses can't be used
      */
     public static WhatnotNode start(NodeConfig config, FatalError fatal, int levelMax) throws IOException {
         return start(config, null, fatal, levelMax);
     }
 
-    /** The same for an application; see {@link io.whatnot.core.embedded.NodeStarter}. */
+    /** Starts a node inside an application; see {@link io.whatnot.core.embedded.NodeStarter}. */
     static WhatnotNode start(NodeConfig config, @Nullable Consumer<AuditRecord> audit, FatalError fatal, int levelMax)
             throws IOException {
         if (Thread.currentThread().isInterrupted()) {
-            throw interrupted(null); // the JDK would fail each access to a file, and that look like a full disk
+            throw interrupted(null); // the JDK would fail every file access, which looks like a full disk
         }
         warnOfTooFewDescriptors(config);
         warnOfTooSmallHeap(config);
@@ -274,7 +274,7 @@ public final class WhatnotNode implements AutoCloseable {
                 transport);
     }
 
-    /** Of all nodes that are known, those too that came later. */
+    /** The hosts of all known nodes, including nodes that joined later. */
     private NodeHosts hosts() {
         return new NodeHosts(
                 () -> log.members().stream()
@@ -316,7 +316,7 @@ public final class WhatnotNode implements AutoCloseable {
         return engine;
     }
 
-    /** Hands leadership over if it is here, gives clients time to follow it, and stops. */
+    /** Stops the node. A leader first hands over leadership and gives clients time to move to the new leader. */
     @Override
     public void close() {
         if (log.handOver()) {
@@ -335,7 +335,7 @@ public final class WhatnotNode implements AutoCloseable {
         stopThreads();
     }
 
-    /** They have been told who leads, and leave by themselves; those that are to use this node alone don't. */
+    /** Waits for clients to move. They know the new leader and disconnect, unless they must use only this node. */
     private void letClientsMove() {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLIENTS_MOVE_MILLIS);
         try {
@@ -354,7 +354,7 @@ public final class WhatnotNode implements AutoCloseable {
         queueSteps.shutdown();
     }
 
-    /** All of them start now: when the machine has no threads left later, these go on. */
+    /** Starts all threads at once, so that the pool still works if the machine later runs out of threads. */
     private static ExecutorService threads(int count, String prefix) {
         AtomicInteger started = new AtomicInteger();
         ThreadPoolExecutor executor =
@@ -368,7 +368,7 @@ public final class WhatnotNode implements AutoCloseable {
                         super.execute(() -> {
                             try {
                                 task.run();
-                            } catch (Throwable e) { // else the thread would end, and there might be no other
+                            } catch (Throwable e) { // keep the thread: creating a new one may fail
                                 LOG.error("a task of {} failed", prefix, e);
                             }
                         });

@@ -1,6 +1,6 @@
 /**
- * A node of a cluster: {@link io.whatnot.node.WhatnotNode} puts the engine between a log over JRaft ({@code raft}) and
- * clients over gRPC ({@code rpc}), as the configuration says ({@code config}); {@link io.whatnot.node.NodeMain} is that
+ * A node of a cluster. {@link io.whatnot.node.WhatnotNode} connects the engine to a JRaft log ({@code raft}) and to
+ * gRPC clients ({@code rpc}), according to the configuration ({@code config}). {@link io.whatnot.node.NodeMain} runs it
  * as a program.
  */
 @NullMarked

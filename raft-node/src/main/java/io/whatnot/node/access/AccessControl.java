@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Access control as the settings of a node want it: what it remembers of users, whose tokens it accepts, what it writes down. */
+/** Sets up access control from the node's settings: stored users, accepted token issuers, and the audit log. */
 public final class AccessControl implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
 
@@ -33,9 +33,9 @@ public final class AccessControl implements AutoCloseable {
     private volatile @Nullable Thread listening;
 
     /**
-     * Reads what is needed, and tells the engine. To be called before the engine starts.
+     * Reads the configured files and configures the engine. Call it before the engine starts.
      *
-     * @param audit told who does what, besides the audit log; null for nobody
+     * @param audit receives the audit records, in addition to the audit log; may be null
      * @throws IOException if a file can't be read or written; the message names it
      */
     public AccessControl(NodeConfig config, Engine engine, @Nullable Consumer<AuditRecord> audit) throws IOException {
@@ -77,14 +77,14 @@ public final class AccessControl implements AutoCloseable {
         listening = Thread.currentThread();
         try {
             audit.accept(record);
-        } catch (Throwable e) { // whatever it is, the node goes on
+        } catch (Throwable e) { // no listener failure may stop the node
             LOG.error("the application's audit listener failed", e);
         } finally {
             listening = null;
         }
     }
 
-    /** Snapshots have the key that tokens are signed with. */
+    /** Restricts the folder to its owner, because snapshots contain the key that signs tokens. */
     private static void keepToOwnUser(Path folder) throws IOException {
         if (Files.getFileStore(folder).supportsFileAttributeView("posix")) {
             Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
@@ -116,12 +116,15 @@ public final class AccessControl implements AutoCloseable {
         }
     }
 
-    /** Tells who may call. */
+    /** Returns the gatekeeper, which checks the credentials of callers. */
     public Gatekeeper gatekeeper() {
         return gatekeeper;
     }
 
-    /** Writes what is to be written, and stops. If the application's audit listener calls this, the rest is written after it returns. */
+    /**
+     * Finishes pending writes and stops. If the application's audit listener calls this method, the writes finish after
+     * the listener returns.
+     */
     @Override
     public void close() {
         logins.shutdownNow();

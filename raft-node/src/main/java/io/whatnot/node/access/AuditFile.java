@@ -19,7 +19,7 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** Writes records of the audit trail to files, a JSON object a line. {@code NAME.0} is the newest; there are ten of up to 64 MiB. */
+/** Writes audit records, one JSON object per line, to ten files of up to 64 MiB each. {@code NAME.0} is the newest. */
 final class AuditFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
     private static final JsonFactory JSON = new JsonFactory();
@@ -30,7 +30,7 @@ final class AuditFile implements AutoCloseable {
     private final FileHandler files;
 
     /**
-     * Opens the newest, to write behind what is there.
+     * Opens the newest file for appending.
      *
      * @throws IOException if it can't be written
      */
@@ -51,7 +51,7 @@ final class AuditFile implements AutoCloseable {
         });
     }
 
-    /** Writes them all at once, for each publication is a call of the system. */
+    /** Writes the records in one batch, because each publish costs a system call. */
     void write(List<AuditRecord> records) {
         files.publish(new LogRecord(Level.INFO, records.stream().map(this::json).collect(Collectors.joining("\n"))));
     }

@@ -13,10 +13,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds out who calls: by the address at the other end of the connection, by the certificate that it has shown, and by the token of the call.
- * Never blocks.
- */
+/** Identifies a caller by its remote address, its certificate, and the token of the call. Never blocks. */
 public final class Authenticator {
     private static final String BEARER = "Bearer ";
 
@@ -24,7 +21,7 @@ public final class Authenticator {
     private final NodeHosts nodes;
     private final Gatekeeper gatekeeper;
 
-    /** For the nodes of that cluster, at these hosts. */
+    /** Creates an authenticator for the given cluster and node hosts. */
     public Authenticator(String cluster, NodeHosts nodes, Gatekeeper gatekeeper) {
         this.cluster = cluster;
         this.nodes = nodes;
@@ -32,12 +29,12 @@ public final class Authenticator {
     }
 
     /**
-     * Who calls.
+     * Identifies the caller.
      *
-     * @param address the address at the other end; null if it has none
-     * @param session of the connection's TLS; null without TLS
+     * @param address the remote address; null if there is none
+     * @param session the connection's TLS session; null without TLS
      * @param authorization the call's header {@code Authorization}; null if it has none
-     * @throws TokenException if that header is not good
+     * @throws TokenException if the header is invalid
      */
     public Peer identify(@Nullable InetAddress address, @Nullable SSLSession session, @Nullable String authorization)
             throws TokenException {
@@ -63,7 +60,7 @@ public final class Authenticator {
         return new Peer(origin, isNode ? "" : commonName(certificate), isNode, Peer.FOR_GOOD, 0);
     }
 
-    /** Turns away who has not shown who he is, if the cluster has access control. */
+    /** Rejects an unauthenticated caller if access control is enabled. */
     public void requireKnown(Peer peer) throws TokenException {
         if (gatekeeper.isOn() && peer.user().isEmpty() && !peer.isNode()) {
             throw gatekeeper.unknown();
@@ -76,7 +73,7 @@ public final class Authenticator {
                     ? certificate
                     : null;
         } catch (SSLPeerUnverifiedException e) {
-            return null; // it has shown none, and need not
+            return null; // the client sent no certificate, which is allowed
         }
     }
 

@@ -11,14 +11,15 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The tokens that nodes give for passwords: {@code wt1.CLAIMS.SIGNATURE}. The claims are the revision at which the user got the password,
- * the time until which the token is good, by the clocks of the nodes, and the user's name; the signature is their HMAC-SHA-256, with a key that all nodes have
- * from the replicated state. So every node accepts it, none keeps a list, and a new password ends it.
+ * The tokens that nodes issue for passwords: {@code wt1.CLAIMS.SIGNATURE}. The claims are the revision at which the
+ * password was set, the expiry time by the nodes' clocks, and the user name. The signature is the HMAC-SHA-256 of the
+ * claims, with a key from the replicated state. So every node accepts a token, no node stores tokens, and a new
+ * password invalidates them.
  */
 final class ClusterTokens {
-    /** What the tokens begin with; no JSON Web Token does. */
+    /** The prefix of every token. No JSON Web Token starts with it. */
     static final String PREFIX = "wt1.";
-    /** How long a token is good. */
+    /** How long a token is valid. */
     static final long VALID_MILLIS = 3_600_000;
 
     private static final String ALGORITHM = "HmacSHA256";
@@ -32,9 +33,11 @@ final class ClusterTokens {
         return body + "." + encode(signature(access.tokenKey(), body));
     }
 
-    /** Whose the token is.
+    /**
+     * Verifies a token and returns its user.
      *
-     * @throws TokenException if it is not good, or not any more */
+     * @throws TokenException if the token is invalid or has expired
+     */
     static Identity check(Access access, String token, long nowMillis) throws TokenException {
         int end = token.lastIndexOf('.');
         if (end < PREFIX.length()

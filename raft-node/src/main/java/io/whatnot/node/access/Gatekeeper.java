@@ -11,7 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Tells whose a token is, gives tokens for passwords, and has those who are kept out counted and audited. */
+/** Verifies tokens, issues tokens for passwords, and reports refused callers to the counters and the audit trail. */
 public final class Gatekeeper {
     private static final int REFUSALS_A_MINUTE = 300;
 
@@ -26,9 +26,9 @@ public final class Gatekeeper {
 
     /**
      * @param isRequired whether this node's settings ask for access control
-     * @param jsonWebTokens accepts tokens of an issuer outside; null if there is none
-     * @param audit told of who is kept out; null for nobody
-     * @param logins where passwords are checked; runs one thing after the other
+     * @param jsonWebTokens verifies tokens of an external issuer; null if there is none
+     * @param audit records logins and refused calls; may be null
+     * @param logins runs the password checks, one at a time
      */
     public Gatekeeper(
             Engine engine,
@@ -43,14 +43,16 @@ public final class Gatekeeper {
         this.passwords = new Passwords(engine::state, logins, System::nanoTime, clock);
     }
 
-    /** Whether everybody has to show who he is: as soon as the node is set so, or the cluster is. */
+    /** Whether callers must authenticate: true if this node's settings or the cluster enable access control. */
     public boolean isOn() {
         return isRequired || engine.state().access().isOn();
     }
 
-    /** Whose a token is.
+    /**
+     * Verifies a token and returns its user.
      *
-     * @throws TokenException if it is not good */
+     * @throws TokenException if the token is invalid
+     */
     public Identity check(String token) throws TokenException {
         State state = engine.state();
         if (token.startsWith(ClusterTokens.PREFIX)) {
@@ -67,13 +69,13 @@ public final class Gatekeeper {
         return jsonWebTokens.check(token);
     }
 
-    /** What to tell who shows nothing. */
+    /** Returns the error for a caller without credentials. */
     public TokenException unknown() {
         return new TokenException(
                 "this cluster needs credentials: configure a certificate, a token, or a name and a password for the client");
     }
 
-    /** Somebody was kept out. */
+    /** Counts and audits a refused call. */
     public void refused(String address, TokenException why) {
         engine.callRefused();
         tell(Actor.CLUSTER, "Call", "from " + address, String.valueOf(why.getMessage()));
@@ -93,7 +95,7 @@ public final class Gatekeeper {
         });
     }
 
-    /** Whoever is refused again and again must not fill the audit log, and so push out what others did. */
+    /** Limits audited refusals per minute, so that they can't push other records out of the audit log. */
     private synchronized boolean isAmongTheFirst() {
         long minute = clock.millis() / 60_000;
         if (minute != refusalsMinute) {

@@ -1,10 +1,10 @@
 package io.whatnot.node.access;
 
 /**
- * What a token shows.
+ * The identity that a token proves.
  *
- * @param user whose it is
- * @param validMillis for how long it is good from now on
- * @param passwordSince if it was given for a password, the revision from which on the user has that; else 0
+ * @param user the name of the user
+ * @param validMillis how much longer the token is valid
+ * @param passwordSince the revision at which the password was set, if the token was issued for a password; else 0
  */
 public record Identity(String user, long validMillis, long passwordSince) {}

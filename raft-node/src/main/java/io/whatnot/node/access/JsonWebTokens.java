@@ -21,13 +21,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts JSON Web Tokens (RFC 7519) of one issuer for one audience, signed with a public key of a file (a JWK set, RFC 7517). The file
- * is read again when it has changed. The subject is the user; roles are the cluster's own and never taken from a token.
+ * Verifies JSON Web Tokens (RFC 7519) of one issuer for one audience, using the public keys in a file (a JWK set, RFC
+ * 7517). The file is reloaded when it changes. The subject is the user. Roles come from the cluster, never from a
+ * token.
  */
 public final class JsonWebTokens {
     private static final Logger LOG = LoggerFactory.getLogger(JsonWebTokens.class);
 
-    /** Signatures by a private key alone: whoever can check a token must not be able to make one. */
+    /** Asymmetric algorithms only: a key that verifies tokens must not be able to sign them. */
     private static final Set<JWSAlgorithm> ALGORITHMS = Set.of(
             JWSAlgorithm.RS256,
             JWSAlgorithm.RS384,
@@ -39,7 +40,7 @@ public final class JsonWebTokens {
             JWSAlgorithm.ES384,
             JWSAlgorithm.ES512);
 
-    /** By how much clocks of nodes and issuer may differ. */
+    /** The allowed clock skew between the nodes and the issuer. */
     private static final int CLOCKS_DIFFER_SECONDS = 60;
 
     private final Path file;
@@ -52,7 +53,7 @@ public final class JsonWebTokens {
     /**
      * Reads the keys.
      *
-     * @throws IOException if the file can't be read, or is no set of public keys
+     * @throws IOException if the file can't be read, or is not a set of public keys
      */
     JsonWebTokens(Path file, String issuer, String audience, InstantSource clock) throws IOException {
         this.file = file;
@@ -63,7 +64,7 @@ public final class JsonWebTokens {
         this.processor = processor();
     }
 
-    /** Reads the keys again if the file has changed. What can't be read leaves the keys as they are. To be called now and then. */
+    /** Reloads the keys if the file has changed. Keeps the old keys if that fails. Call it periodically. */
     void refresh() {
         try {
             long changed = Files.getLastModifiedTime(file).toMillis();
@@ -98,9 +99,11 @@ public final class JsonWebTokens {
         return made;
     }
 
-    /** Whose the token is.
+    /**
+     * Verifies a token and returns its user.
      *
-     * @throws TokenException if it is not good */
+     * @throws TokenException if the token is invalid
+     */
     Identity check(String token) throws TokenException {
         JWTClaimsSet claims;
         try {

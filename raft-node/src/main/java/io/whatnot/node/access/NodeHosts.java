@@ -25,10 +25,10 @@ public final class NodeHosts {
     private volatile Set<InetAddress> addresses;
 
     /**
-     * Looks all of them up.
+     * Resolves the host names of all nodes.
      *
-     * @param endpoints of nodes, host:port; asked again with each look-up
-     * @param resolver where names are looked up again that had no address
+     * @param endpoints supplies the nodes' endpoints, host:port; called for each lookup
+     * @param resolver runs later lookups in the background
      */
     public NodeHosts(Supplier<List<String>> endpoints, Executor resolver) {
         this.endpoints = endpoints;
@@ -36,7 +36,7 @@ public final class NodeHosts {
         this.addresses = resolve();
     }
 
-    /** Where a connection comes from, by the address at its other end. */
+    /** Classifies a connection by its remote address. */
     Origin originOf(@Nullable InetAddress address) {
         if (address == null) {
             return Origin.ELSEWHERE;
@@ -47,13 +47,13 @@ public final class NodeHosts {
         return contains(address) ? Origin.NODE : Origin.ELSEWHERE;
     }
 
-    /** Whether a node is reached under that name. Looks nothing up. */
+    /** Whether a node has this host name. Does no DNS lookup. */
     public boolean isOne(String host) {
         return endpoints.get().stream()
                 .anyMatch(endpoint -> Endpoints.host(endpoint).equalsIgnoreCase(host));
     }
 
-    /** Whether that is the address of one; an address that is none yet may be one the next time. Never blocks. */
+    /** Whether a node has this address. A miss starts a new lookup, so a later call may succeed. Never blocks. */
     private boolean contains(InetAddress address) {
         if (addresses.contains(address)) {
             return true;

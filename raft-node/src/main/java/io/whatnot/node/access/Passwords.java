@@ -21,12 +21,12 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exchanges passwords for tokens. A check takes some tenths of a second of CPU on purpose, so checks are made on a thread of their own,
- * one after the other. Who guesses is slowed: after {@link #FREE_FAILURES} failures an address waits a second before the next try for the
- * same user, then twice as long each time, up to a minute.
+ * Exchanges passwords for tokens. A check deliberately takes a few tenths of a second of CPU time, so checks run one at
+ * a time on a separate thread. Guessing is throttled: after {@link #FREE_FAILURES} failures, an address must wait a
+ * second before its next attempt for the same user. The delay doubles with each failure, up to a minute.
  */
 public final class Passwords {
-    /** How often one may mistype. */
+    /** The number of failed logins after which throttling starts. */
     static final int FREE_FAILURES = 5;
     /** How many logins may wait to be checked, and how many of them from one address. */
     private static final int WAITING_MAX = 1_000;
@@ -35,31 +35,31 @@ public final class Passwords {
     private static final int REMEMBERED_MAX = 10_000;
     private static final long PAUSE_MILLIS_MAX = 60_000;
 
-    /** Checked against where there is no such user, so that it takes as long. */
+    /** A dummy hash for unknown users, so that their check takes as long as a real one. */
     private static final PasswordHash NOBODYS = PasswordHash.of("nobody".toCharArray());
 
     private static final Outcome WRONG = new Outcome.Wrong("wrong user name or password");
 
-    /** What became of a login. */
+    /** The result of a login. */
     public sealed interface Outcome {
         /**
-         * It was right.
+         * The password is correct.
          *
-         * @param token good for {@code validMillis}
+         * @param token valid for {@code validMillis}
          */
         record Token(String token, long validMillis) implements Outcome {}
 
         /**
-         * The user's name or the password is wrong, or the user has none.
+         * The user name or the password is wrong, or the user has no password.
          *
-         * @param message the same for people
+         * @param message the error message
          */
         record Wrong(String message) implements Outcome {}
 
         /**
-         * It was not checked; to be tried again later.
+         * The password was not checked. The client should retry later.
          *
-         * @param message why
+         * @param message the reason
          */
         record NotNow(String message) implements Outcome {}
     }
@@ -79,14 +79,17 @@ public final class Passwords {
     private int waiting;
     private final Map<String, Integer> waitingByAddress = new LinkedHashMap<>();
     private final Map<Attempt, Failures> failures = bounded();
-    /** By user, a keyed hash of the password that was right last time: many processes of one service log in together after a restart. */
+    /**
+     * A keyed hash of each user's last correct password. Cached because many processes of one service log in together
+     * after a restart.
+     */
     private final Map<String, byte[]> known = bounded();
 
     /**
      * @param state the newest state of this node
-     * @param executor where passwords are checked; runs one thing after the other
-     * @param nanoTime a clock that never goes back
-     * @param clock the time of day, which tokens bear
+     * @param executor runs the password checks, one at a time
+     * @param nanoTime a monotonic clock
+     * @param clock the wall clock, for the expiry time of tokens
      */
     public Passwords(Supplier<State> state, Executor executor, LongSupplier nanoTime, InstantSource clock) {
         this.clock = clock;
@@ -107,7 +110,7 @@ public final class Passwords {
         };
     }
 
-    /** Checks a password, and tells what came of it; at once if it is not checked now. Never blocks. */
+    /** Checks a password and reports the outcome, immediately if no check is queued. Never blocks. */
     public void login(String address, String user, String password, Consumer<Outcome> outcome) {
         if (user.length() > User.NAME_MAX || password.isEmpty() || password.length() > PasswordHash.PASSWORD_MAX) {
             outcome.accept(WRONG);
@@ -136,7 +139,10 @@ public final class Passwords {
         });
     }
 
-    /** A token at once, if that was the right password before and still is: that costs nothing, so nobody waits behind those who guess. */
+    /**
+     * Returns a token if the password is cached and still valid, else null. This is cheap, so these logins do not queue
+     * behind password guessers.
+     */
     private @Nullable Outcome ofKnownPassword(String user, String password) {
         State now = state.get();
         Account account = now.access().isOn() ? now.access().account(user) : null;
@@ -204,7 +210,7 @@ public final class Passwords {
         return right;
     }
 
-    /** Of the password and what it is checked against: another password, or the same set anew, gives another. */
+    /** An HMAC of the password and its stored hash. It changes whenever a password is set, even the same one. */
     private byte[] keyed(PasswordHash hash, String password) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");

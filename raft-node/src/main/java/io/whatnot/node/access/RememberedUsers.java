@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Users and roles in a file of the node's data folder, so that they outlive the replicated state where that is in memory alone. It has the
- * hashes of passwords, and only the node's own user may read it.
+ * Stores users and roles in a file in the data folder, so that they survive the loss of an in-memory replicated state.
+ * The file contains password hashes, and only the node's operating system user may read it.
  */
 public final class RememberedUsers implements AccessMemory {
     private static final Logger LOG = LoggerFactory.getLogger(RememberedUsers.class);
@@ -46,13 +46,13 @@ public final class RememberedUsers implements AccessMemory {
     }
 
     /**
-     * What the node remembers or, if it knows nothing yet, these first administrators.
+     * Loads the stored users, or starts with the given administrators if none are stored.
      *
      * @param folder the node's data folder
-     * @param fresh whether to forget what is there
+     * @param fresh whether to ignore the stored users
      * @param administrators the names of the first administrators
      * @param password their first password; null for none
-     * @param executor where the file is written; runs one thing after the other
+     * @param executor runs the file writes, one at a time
      * @throws IOException if there is a file that can't be read
      */
     public static RememberedUsers in(
@@ -85,7 +85,7 @@ public final class RememberedUsers implements AccessMemory {
         }
     }
 
-    /** Each beginning has a key of its own, so that no token outlives the memory of the cluster. */
+    /** Creates a new token key each time, so that no token stays valid after the cluster loses its state. */
     @Override
     public BeginAccess beginning() {
         Access now = latest;

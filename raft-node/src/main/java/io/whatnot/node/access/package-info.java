@@ -1,4 +1,4 @@
-/** Who a client is, by its token or password, and what is kept of users and of what they do. */
+/** Authentication of clients by token or password, storage of users, and the audit log. */
 @NullMarked
 package io.whatnot.node.access;
 

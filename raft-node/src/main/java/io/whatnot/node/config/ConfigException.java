@@ -3,7 +3,7 @@ package io.whatnot.node.config;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A configuration that a node can't start with. Lists everything that is wrong with it, each with where and what to do. */
+/** Thrown for an invalid configuration. Lists every problem, with its location and how to fix it. */
 public final class ConfigException extends Exception {
     private static final long serialVersionUID = 1L;
 

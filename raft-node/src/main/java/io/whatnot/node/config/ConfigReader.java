@@ -20,13 +20,13 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Puts a configuration together from file, environment and flags, and finds everything that is wrong with it at once. */
+/** Builds a configuration from file, environment and flags, and reports all its problems at once. */
 public final class ConfigReader {
     /**
      * A value and where it was set.
      *
      * @param text the value
-     * @param origin for people: file and line, variable, or flag
+     * @param origin for error messages: file and line, variable, or flag
      */
     record Raw(String text, String origin) {}
 
@@ -35,7 +35,7 @@ public final class ConfigReader {
     private final List<String> problems = new ArrayList<>();
     private final Map<Setting, Raw> values = new EnumMap<>(Setting.class);
     private final List<YamlSettings.NodeEntry> nodeEntries = new ArrayList<>();
-    /** How to set what is missing, a format of its name and its variable. */
+    /** A format string that explains how to set a missing setting. Its arguments are the name and the variable. */
     private final String howToSet;
 
     private boolean fresh;
@@ -45,15 +45,16 @@ public final class ConfigReader {
     }
 
     /**
-     * The configuration that arguments and environment amount to.
+     * Reads the configuration from the arguments and the environment.
      *
-     * @param arguments {@code --config=FILE}, {@code --fresh}, {@code --join}, and {@code --NAME=VALUE} for every setting
-     * @throws ConfigException if anything is wrong, with all that is
+     * @param arguments {@code --config=FILE}, {@code --fresh}, {@code --join}, and {@code --NAME=VALUE} for every
+     *     setting
+     * @throws ConfigException if the configuration is invalid; lists all problems
      */
     public static NodeConfig read(List<String> arguments, Map<String, String> environment) throws ConfigException {
         ConfigReader reader = new ConfigReader("Set it in the file, by --%s=... or by %s");
         if (!reader.readFile(arguments)) {
-            throw new ConfigException(reader.problems); // all else that is missing may be in that file
+            throw new ConfigException(reader.problems); // missing settings may be in the unreadable file
         }
         reader.readEnvironment(environment);
         reader.readFlags(arguments);
@@ -63,8 +64,8 @@ public final class ConfigReader {
     /**
      * The configuration of a node inside an application.
      *
-     * @param settings by their names in the file; {@code nodes} as in a flag
-     * @throws ConfigException if anything is wrong, with all that is
+     * @param settings keyed by their names in the file; {@code nodes} uses the flag syntax
+     * @throws ConfigException if the configuration is invalid; lists all problems
      */
     public static NodeConfig read(Map<String, String> settings) throws ConfigException {
         ConfigReader reader = new ConfigReader("Call set(\"%s\", ...)");
@@ -80,7 +81,7 @@ public final class ConfigReader {
         return config;
     }
 
-    /** What can be set, for a help text. */
+    /** Describes all settings, for the help text. */
     public static String describe() {
         StringBuilder text = new StringBuilder();
         for (Setting setting : Setting.values()) {
@@ -189,7 +190,7 @@ public final class ConfigReader {
         return Arrays.stream(Setting.values()).anyMatch(setting -> setting.key().startsWith(key + "."));
     }
 
-    /** The known name that is most like a wrong one; of several, one of the same length. */
+    /** Suggests the setting most similar to an unknown name. On a tie, prefers the closest length. */
     static String nearest(String key) {
         return Arrays.stream(Setting.values())
                 .map(Setting::key)
@@ -376,7 +377,7 @@ public final class ConfigReader {
         return nodes;
     }
 
-    /** An endpoint that all nodes and clients are told, in its usual spelling. */
+    /** Validates and normalizes an endpoint that is advertised to all nodes and clients. */
     private String shared(YamlSettings.NodeEntry entry, String text, Set<String> taken) {
         String problem = Endpoints.problem(text);
         if (problem == null && text.contains("%")) {
@@ -396,7 +397,7 @@ public final class ConfigReader {
     }
 
     private static final int USER_NAME_MAX = 128;
-    /** Long enough for instances of an application that are replaced one after the other. */
+    /** Long enough for a rolling replacement of an application's instances. */
     private static final long DEAD_MILLIS = 600_000;
 
     private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,62}";
@@ -411,7 +412,7 @@ public final class ConfigReader {
         return text;
     }
 
-    /** What is set or, if nothing is, what stands with the node under nodes. */
+    /** The value of the setting or, if it is not set, this node's endpoint under {@code nodes}. */
     private Raw endpoint(Setting setting, String fallback, String node) {
         String text = text(setting);
         if (text.isEmpty()) {
@@ -430,7 +431,7 @@ public final class ConfigReader {
         return new Raw(Endpoints.checked(text), origin(setting));
     }
 
-    /** Without TLS or access control a node listens to this machine alone, unless somebody says that he knows. */
+    /** A node that lacks TLS or access control may listen only on loopback, unless {@code insecure} is set. */
     private void checkLoopback(Raw... endpoints) {
         boolean insecure = truth(Setting.INSECURE);
         for (Raw raw : endpoints) {
@@ -540,7 +541,7 @@ public final class ConfigReader {
         }
     }
 
-    /** The number that is set, or another that 0 stands for. */
+    /** The value of the setting, or {@code byHeap} if the value is 0. */
     private OptionalLong numberOr(Setting setting, long byHeap) {
         return text(setting).equals("0") ? OptionalLong.of(byHeap) : number(setting);
     }

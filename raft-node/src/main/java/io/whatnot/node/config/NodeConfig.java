@@ -5,30 +5,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's configuration, whole and checked.
+ * A node's complete and validated configuration. {@link Setting} describes each setting.
  *
- * @param cluster see {@link Setting}, as for the others
+ * @param cluster the cluster's name
  * @param node the node's name
  * @param data its folder
  * @param listenClient where it listens for clients
  * @param listenRaft where it listens for other nodes
  * @param listenHttp where it serves health, metrics and the console; null: nowhere
  * @param nodes the founding nodes
- * @param tls how connections are encrypted; null: not at all
- * @param access who may do what; null: everybody may do everything
- * @param connectionsMax how many clients' connections there may be
+ * @param tls the TLS settings; null disables TLS
+ * @param access the access control settings; null allows every client everything
+ * @param connectionsMax the maximum number of client connections
  * @param queueLog whether every step of every queue is written to the log
- * @param electionTimeoutMillis as JRaft means it
- * @param electionDelayMillisMax as JRaft means it
- * @param snapshotEntries when a snapshot is due
- * @param snapshotBytes when a snapshot is due
- * @param logBytesMax when requests are refused
+ * @param electionTimeoutMillis JRaft's election timeout
+ * @param electionDelayMillisMax JRaft's maximum random election delay
+ * @param snapshotEntries the number of entries after which a snapshot is due
+ * @param snapshotBytes the size of entries after which a snapshot is due
+ * @param logBytesMax the log size above which requests are refused
  * @param logOnDisk whether log and snapshots outlive the process
- * @param digestEntries when states are compared
- * @param autopilotDeadMillis when a learner takes the place of a voter; 0: never
- * @param gossip by whom the node finds the others; null: {@code nodes} names them
- * @param fresh whether the node is to forget what is in its folder
- * @param join whether it comes to a cluster that is there, as a new node
+ * @param digestEntries the number of entries after which nodes compare their states
+ * @param autopilotDeadMillis how long a voter may be silent before a learner replaces it; 0: never replace it
+ * @param gossip how the node discovers other nodes; null if {@code nodes} lists them
+ * @param fresh whether the node discards the data in its folder
+ * @param join whether the node joins an existing cluster as a new node
  */
 public record NodeConfig(
         String cluster,
@@ -53,12 +53,12 @@ public record NodeConfig(
         @Nullable Gossip gossip,
         boolean fresh,
         boolean join) {
-    /** Makes the list its own. */
+    /** Copies the list. */
     public NodeConfig {
         nodes = List.copyOf(nodes);
     }
 
-    /** This node as the others know it, which is not always where it listens. */
+    /** Returns this node with its advertised endpoints, which may differ from its listen addresses. */
     public Member self() {
         return nodes.stream()
                 .filter(member -> member.id().equals(node))
@@ -67,13 +67,13 @@ public record NodeConfig(
     }
 
     /**
-     * How the node finds others that it is not told of.
+     * Settings for discovering other nodes by gossip.
      *
-     * @param seeds where nodes reach some of them; the first one founds the cluster
-     * @param voters how many found it, and vote later
+     * @param seeds the Raft endpoints of some nodes; the first seed bootstraps the cluster
+     * @param voters the number of voters, at bootstrap and later
      */
     public record Gossip(List<String> seeds, int voters) {
-        /** Makes the list its own. */
+        /** Copies the list. */
         public Gossip {
             seeds = List.copyOf(seeds);
         }
@@ -84,8 +84,8 @@ public record NodeConfig(
      *
      * @param certificate the node's own certificate
      * @param key its key
-     * @param authorities the certificates of those who issue certificates of nodes and clients
-     * @param clientsShow whether clients have to show a certificate
+     * @param authorities the certificates of the authorities for nodes and clients
+     * @param clientsShow whether clients must present a certificate
      */
     public record Tls(Path certificate, Path key, Path authorities, boolean clientsShow) {}
 
@@ -94,15 +94,15 @@ public record NodeConfig(
      *
      * @param administrators the first users
      * @param passwordFile a file with their first password; null: they have certificates or tokens
-     * @param jwt whose JSON Web Tokens are accepted; null: nobody's
-     * @param auditLog where to write who does what; null: nowhere
+     * @param jwt which JSON Web Tokens are accepted; null accepts none
+     * @param auditLog the audit log file; null disables it
      */
     public record Access(
             List<String> administrators,
             @Nullable Path passwordFile,
             @Nullable Jwt jwt,
             @Nullable Path auditLog) {
-        /** Makes the list its own. */
+        /** Copies the list. */
         public Access {
             administrators = List.copyOf(administrators);
         }

@@ -7,8 +7,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that can be set. The name is the path in the YAML file, after {@code --} the flag, and in capitals with
- * underscores, after {@code WHATNOT_}, the environment variable. A flag wins over the environment, that over the file.
+ * All settings. A setting's name is its path in the YAML file. The flag is {@code --} plus the name. The environment
+ * variable is {@code WHATNOT_} plus the name in capitals with underscores. A flag overrides the environment, and the
+ * environment overrides the file.
  */
 enum Setting {
     CLUSTER("cluster", "whatnot", "The name of the cluster. A node refuses clients and nodes of other clusters."),
@@ -151,7 +152,7 @@ enum Setting {
             86_400_000,
             Unit.MILLIS);
 
-    /** What a number counts, and what may be written behind it to count in larger steps. */
+    /** The unit of a number, and the suffixes that it accepts. */
     enum Unit {
         CONNECTIONS("connections", ""),
         NODES("nodes", ""),
@@ -167,7 +168,7 @@ enum Setting {
             this.steps = steps;
         }
 
-        /** How many of it a step is; 0 if there is none of that name. */
+        /** The multiplier of a suffix; 0 if the suffix is unknown. */
         private long step(String name) {
             return switch (this) {
                 case CONNECTIONS, NODES, ENTRIES -> 0;
@@ -189,11 +190,11 @@ enum Setting {
         }
     }
 
-    /** The numbers that a setting may be. */
+    /** The valid range of a numeric setting. */
     record Range(long min, long max, Unit unit) {
         private static final Pattern NUMBER = Pattern.compile("([0-9]{1,18}) ?([A-Za-z]*)");
 
-        /** The number that a text stands for; nothing if it is none or out of range. */
+        /** Parses a number. Empty if the text is not a number or is out of range. */
         OptionalLong parse(String text) {
             Matcher matcher = NUMBER.matcher(text);
             if (!matcher.matches()) {
@@ -207,7 +208,7 @@ enum Setting {
                     : OptionalLong.of(count * step);
         }
 
-        /** For people: what to write. */
+        /** Describes the valid values, for help and error messages. */
         String rule() {
             return "a whole number of " + unit.plural + " from " + min + " to " + max
                     + (unit.steps.isEmpty() ? "" : "; you can add the unit " + unit.steps);
@@ -250,7 +251,7 @@ enum Setting {
         return meaning;
     }
 
-    /** The numbers that it may be; null if it is no number. */
+    /** The valid range; null if the setting is not numeric. */
     @Nullable
     Range range() {
         return unit == null ? null : new Range(min, max, unit);

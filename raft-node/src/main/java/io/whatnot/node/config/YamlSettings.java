@@ -31,7 +31,7 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
 /** Reads settings from a YAML file; each value remembers its line. */
 final class YamlSettings {
-    /** What an entry of the list of nodes has. */
+    /** The fields of an entry in the list of nodes. */
     private static final List<String> FIELDS = List.of("id", "client", "raft");
 
     private static final int DEPTH_MAX = 20;
@@ -53,7 +53,7 @@ final class YamlSettings {
         this.problems = problems;
     }
 
-    /** Reads a file. Returns false if nothing in it could be read, because it is missing or no YAML. */
+    /** Reads a file. Returns false if the file is missing, unreadable or not YAML. */
     static boolean read(Path file, Map<Setting, Raw> values, List<NodeEntry> nodes, List<String> problems) {
         String text;
         try {
@@ -84,13 +84,13 @@ final class YamlSettings {
             problems.add(
                     file + " is not YAML: " + String.valueOf(e.getMessage()).replace('\n', ' '));
         } catch (IllegalArgumentException e) {
-            // What the parser lets through of an escape that is cut short.
+            // The parser throws this for a truncated escape sequence.
             problems.add(file + " is not YAML: it has an invalid escape sequence like \\u0041: " + e.getMessage());
         }
         return false;
     }
 
-    /** Where it becomes too deep for what reads it by recursion; nothing if it never does. */
+    /** The position where nesting becomes too deep for the recursive reader; empty if there is none. */
     private static Optional<Mark> tooDeep(Iterable<Event> events) {
         int depth = 0;
         for (Event event : events) {
@@ -114,7 +114,7 @@ final class YamlSettings {
             return;
         }
         if (!read.add(node)) {
-            // Twice as much with each level, if there are two of the same on each.
+            // Repeated aliases could double the work at each nesting level.
             problems.add(origin(node) + ": this value is used several times by an alias; write it out each time");
             return;
         }
@@ -147,7 +147,7 @@ final class YamlSettings {
             return;
         }
         values.put(Setting.NODES, new Raw("", origin(node)));
-        nodes.clear(); // those of another file
+        nodes.clear(); // drop the nodes of an earlier file
         if (sequence.getValue().isEmpty()) {
             problems.add(origin(node) + ": nodes is empty; add at least this node");
         }
@@ -189,7 +189,7 @@ final class YamlSettings {
         }
     }
 
-    /** Whether nothing is written there: a section whose settings are all commented out. */
+    /** Whether the value is empty, as in a section whose settings are all commented out. */
     private static boolean isEmpty(Node node) {
         return node instanceof MappingNode
                 || (node instanceof ScalarNode scalar && scalar.getValue().isEmpty());

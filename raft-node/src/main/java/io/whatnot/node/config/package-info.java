@@ -1,4 +1,4 @@
-/** A node's configuration: what can be set, where it is set, and what is wrong with it. */
+/** A node's configuration: the settings, their sources, and their validation. */
 @NullMarked
 package io.whatnot.node.config;
 

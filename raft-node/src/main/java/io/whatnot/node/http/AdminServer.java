@@ -32,15 +32,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node's HTTP port. It takes {@link #CONNECTIONS_MAX} connections, of each one request at a time. It closes those that are silent for a minute, and those
- * whose request takes more than 10 s to arrive.
- * Secured as the port for clients is.
+ * The node's HTTP server. It accepts {@link #CONNECTIONS_MAX} connections and handles one request at a time on each. It
+ * closes a connection that is idle for a minute, or whose request takes more than 10 s to arrive. It is secured in the
+ * same way as the client port.
  */
 public final class AdminServer implements AutoCloseable {
-    /** The most connections at once; more are closed. */
+    /** The maximum number of open connections. Further connections are closed. */
     static final int CONNECTIONS_MAX = 1_000;
 
-    /** The most from one address, so that health checks are always answered. */
+    /** The maximum number of connections from one address, so that health checks are always answered. */
     static final int CONNECTIONS_MAX_OF_ADDRESS = 200;
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
@@ -48,11 +48,11 @@ public final class AdminServer implements AutoCloseable {
     private static final int SILENT_SECONDS_MAX = 60;
 
     /**
-     * What is served.
+     * The parts of the node that the server uses.
      *
-     * @param status what the node says of itself
-     * @param peers how the other nodes are asked for theirs
-     * @param hosts of the nodes
+     * @param status supplies this node's status
+     * @param peers used to request the status of other nodes
+     * @param hosts the hosts of the nodes
      */
     public record Node(
             String cluster,
@@ -126,7 +126,7 @@ public final class AdminServer implements AutoCloseable {
                 .addLast(new RequestDeadline())
                 .addLast(new HttpServerCodec())
                 .addLast(new HttpObjectAggregator(BODY_BYTES_MAX))
-                .addLast(new FlowControlHandler()) // keeps requests that have come together, while none is to be read
+                .addLast(new FlowControlHandler()) // queues pipelined requests while reading is paused
                 .addLast(new Requests());
     }
 
@@ -143,7 +143,7 @@ public final class AdminServer implements AutoCloseable {
         metrics.close();
     }
 
-    /** Whether the client or the network caused it, and not a bug. */
+    /** Whether the failure comes from the client or the network rather than from a bug. */
     static boolean isByOtherEnd(Throwable cause) {
         return cause instanceof IOException || cause instanceof ChannelException || cause instanceof CodecException;
     }

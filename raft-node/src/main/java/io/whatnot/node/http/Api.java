@@ -20,14 +20,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * The API in JSON. Each read of the protocol has an address, {@code /api/v1/NAME}, with its fields as parameters; so has a watch. It is answered by
- * this node's state unless the parameter {@code consistency} says otherwise, so also without a leader. What operators do at a lock is there too.
+ * The JSON API. Each read of the protocol, and the watch, has a path {@code /api/v1/NAME} and takes its fields as query
+ * parameters. Reads use this node's state unless the parameter {@code consistency} says otherwise, so they work without
+ * a leader. The API also has the operator commands for locks.
  */
 final class Api {
     private static final String PREFIX = "/api/v1/";
     private static final long STATUS_MILLIS_MAX = 2_000;
     private static final long ANSWER_SECONDS_MAX = 10;
-    /** Of the session that a command of an operator goes by. */
+    /** The ttl of the temporary session for an operator's command. */
     private static final long SESSION_MILLIS = 10_000;
 
     private final SecureRandom random = new SecureRandom();
@@ -87,7 +88,7 @@ final class Api {
         });
     }
 
-    /** What each member says of itself, or why it says nothing. */
+    /** Responds with each member's status, or with the reason why it is unavailable. */
     private void nodes(Exchange exchange) {
         V1.StatusReply own = status.get();
         List<CompletableFuture<String>> all = new ArrayList<>();
@@ -141,7 +142,7 @@ final class Api {
         WatchEvents.start(engine, peer, watch, exchange);
     }
 
-    /** Carries out what only operators may do, by a session that lasts no longer. */
+    /** Runs an operator's command in a temporary session. */
     private void command(Exchange exchange, Peer peer, V1.Request.Builder command) {
         V1.Secret secret = V1.Secret.newBuilder()
                 .setHigh(random.nextLong())

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/** The files of the console, which are a page and what it is made of. It uses {@link Api} as anybody could. */
+/** Serves the console's page and its static files. The console uses {@link Api} like any other client. */
 final class Console {
     private static final String[][] FILES = {
         {"/", "index.html", "text/html; charset=utf-8"},

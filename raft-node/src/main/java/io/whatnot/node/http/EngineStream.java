@@ -26,7 +26,7 @@ final class EngineStream implements FrameStream<V1.ControlReply>, AutoCloseable 
                 .build());
     }
 
-    /** What the engine makes of a call: perhaps a refusal. */
+    /** Sends a call to the engine. The result may be a refusal. */
     CompletableFuture<V1.Result> call(V1.Call.Builder call) {
         CompletableFuture<V1.Result> result = new CompletableFuture<>();
         calls.put(++lastCall, result);

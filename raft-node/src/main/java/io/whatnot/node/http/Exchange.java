@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A request, and the way back. It is answered once, by any thread; the connection's next request comes after that. */
+/** An HTTP request and its response. Any thread may respond, once. The connection's next request is read after that. */
 final class Exchange implements UnreadBytes.Client {
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
 
@@ -43,7 +43,7 @@ final class Exchange implements UnreadBytes.Client {
     private final String uri;
     private final String body;
 
-    /** Takes what it needs out of the request, which may be released then. */
+    /** Copies the data it needs, so the caller may release the request afterwards. */
     Exchange(Channel channel, FullHttpRequest request, UnreadBytes unread) {
         this.unread = unread;
         channel.config().setAutoRead(false);
@@ -60,18 +60,18 @@ final class Exchange implements UnreadBytes.Client {
     }
 
     /**
-     * What is asked for.
+     * The request's path.
      *
-     * @throws IllegalArgumentException if that can't be read
+     * @throws IllegalArgumentException if the path is malformed
      */
     String path() {
         return new QueryStringDecoder(uri).path();
     }
 
     /**
-     * What stands behind the question mark.
+     * The query parameters.
      *
-     * @throws IllegalArgumentException if that can't be read, or something is there twice
+     * @throws IllegalArgumentException if the query is malformed or repeats a parameter
      */
     Map<String, String> parameters() {
         Map<String, String> parameters = new LinkedHashMap<>();
@@ -95,13 +95,13 @@ final class Exchange implements UnreadBytes.Client {
         return headers.get(name);
     }
 
-    /** The address at the other end; null if it has none. */
+    /** The remote address; null if there is none. */
     @Nullable
     InetAddress address() {
         return channel.remoteAddress() instanceof InetSocketAddress socket ? socket.getAddress() : null;
     }
 
-    /** The connection's session of TLS; null without TLS. */
+    /** The connection's TLS session; null without TLS. */
     @Nullable
     SSLSession tls() {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
@@ -121,7 +121,7 @@ final class Exchange implements UnreadBytes.Client {
         answer(status, "application/json", json.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A refusal, as the protocol has it. */
+    /** Responds with the protocol's refusal message as JSON. */
     void refuse(V1.Refused refused) {
         json(Json.status(refused.getCode()), Json.of(refused));
     }
@@ -135,7 +135,7 @@ final class Exchange implements UnreadBytes.Client {
                         .build()));
     }
 
-    /** Something answers later. If it fails, which is a bug, the client is told so. */
+    /** Registers a future that responds later. If it fails, which is a bug, the client gets an internal error. */
     void answeredBy(CompletableFuture<?> answering) {
         answering.exceptionally(bug -> {
             LOG.error("bug: a request for {} could not be answered", uri, bug);
@@ -180,7 +180,7 @@ final class Exchange implements UnreadBytes.Client {
         channel.close();
     }
 
-    /** So that no other site can use what a browser is told here, nor put anything into the console. */
+    /** Sets headers that stop other sites from using the response or injecting content into the console. */
     static void protect(HttpHeaders headers) {
         headers.set("X-Content-Type-Options", "nosniff")
                 .set("Referrer-Policy", "no-referrer")

@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Whether the node is fine, for load balancers and Kubernetes. {@code /livez} answers as long as the process can: a node that can't go on ends by itself, so
- * there is nothing else to restart it for. {@code /readyz} is 503 while the node serves no clients, and {@code /healthz} says why.
+ * Health checks for load balancers and Kubernetes. {@code /livez} succeeds whenever the process can respond: a node
+ * that can't continue exits by itself, so there is no other reason to restart it. {@code /readyz} returns 503 while the
+ * node serves no clients, and {@code /healthz} gives the reason.
  */
 final class HealthChecks {
     private final Engine engine;
@@ -32,7 +33,7 @@ final class HealthChecks {
         return isReady ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
     }
 
-    /** What a new node waits for, which the general problem does not say. */
+    /** For a new node, replaces the general problem text with what the node is waiting for. */
     private static String problem(String role, String general) {
         return switch (role) {
             case "founding" -> "it waits until it can reach all other nodes of the new cluster";

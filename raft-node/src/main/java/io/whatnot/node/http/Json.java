@@ -19,8 +19,8 @@ import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * The messages of the protocol as JSON, by the rules that protobuf has for that: names as in {@code whatnot.proto} but in camel case, 64-bit
- * numbers as text, bytes in Base64, and nothing of a field that has its default.
+ * Converts protocol messages with protobuf's JSON mapping: names as in {@code whatnot.proto} but in camel case, 64-bit
+ * numbers as strings, and bytes in Base64. Fields with default values are omitted.
  */
 final class Json {
     private static final JsonFormat.Printer PRINTER = JsonFormat.printer().omittingInsignificantWhitespace();
@@ -37,7 +37,7 @@ final class Json {
         }
     }
 
-    /** An object whose properties are written by that. */
+    /** Builds a JSON object. The callback writes its properties. */
     static String object(Consumer<JsonGenerator> properties) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
@@ -51,7 +51,7 @@ final class Json {
     /**
      * Reads a body into a message.
      *
-     * @throws IllegalArgumentException if it is not one
+     * @throws IllegalArgumentException if the body is not valid JSON for the message
      */
     static <B extends Message.Builder> B read(String json, B into) {
         try {
@@ -66,9 +66,10 @@ final class Json {
     }
 
     /**
-     * Sets a message's fields by parameters of the same names. Without them a path is the root, and a limit the highest.
+     * Sets a message's fields from parameters of the same names. The path defaults to the root, and the limit to the
+     * maximum.
      *
-     * @throws IllegalArgumentException if there is no such field, or the text is no value of it
+     * @throws IllegalArgumentException if a field is unknown or its value is invalid
      */
     static void set(Message.Builder message, Map<String, String> parameters) {
         FieldDescriptor path = message.getDescriptorForType().findFieldByName("path");
@@ -137,7 +138,7 @@ final class Json {
         }
     }
 
-    /** The status of HTTP that says most nearly what a refusal does. */
+    /** The HTTP status that best matches an error code. */
     static HttpResponseStatus status(V1.ErrorCode code) {
         return switch (code) {
             case INVALID_ARGUMENT, INVALID_PATH -> HttpResponseStatus.BAD_REQUEST;

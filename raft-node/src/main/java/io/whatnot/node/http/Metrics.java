@@ -32,11 +32,11 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The node's metrics in the format of Prometheus, which docs/operations.md lists. Nothing is kept for them besides what the node counts anyway: they are
- * put together when somebody asks.
+ * The node's metrics in Prometheus format; docs/operations.md lists them. They need no extra state: each scrape builds
+ * them from the node's existing counters.
  */
 final class Metrics implements AutoCloseable {
-    /** A metric that goes up and down, and how it comes from the node's status. */
+    /** A gauge, with the function that reads its value from the node's status. */
     private record Gauge(String name, String help, ToDoubleFunction<V1.StatusReply> value) {}
 
     private static final List<Gauge> GAUGES = List.of(
@@ -76,12 +76,12 @@ final class Metrics implements AutoCloseable {
             counted("whatnot_log_bytes", "log_bytes", "Size of the Raft log in bytes, approximately"),
             counted("whatnot_log_entries", "log_entries", "Entries in the Raft log"));
 
-    /** A gauge that is among the counters of the status. */
+    /** A gauge whose value comes from the counters map of the status. */
     private static Gauge counted(String name, String counter, String help) {
         return new Gauge(name, help, status -> status.getCountersOrDefault(counter, 0));
     }
 
-    /** By the name that each has in the node's status. */
+    /** Help texts, keyed by the counter's name in the node's status. */
     private static final Map<String, String> COUNTERS = Map.ofEntries(
             Map.entry("entries_applied", "Log entries that the node has applied"),
             Map.entry("requests_applied", "Requests in the log entries that the node has applied"),

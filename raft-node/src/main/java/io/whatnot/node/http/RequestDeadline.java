@@ -32,7 +32,7 @@ final class RequestDeadline extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** A request is there, whole. */
+    /** Cancels the deadline, because the complete request has arrived. */
     void met() {
         if (end != null) {
             end.cancel(false);

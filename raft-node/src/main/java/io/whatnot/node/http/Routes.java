@@ -26,15 +26,15 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * What there is at the HTTP port, and who gets it. Health checks and the console's files are for everybody who reaches the port. All else is for
- * those whom the port for clients would take in, too.
+ * The HTTP routes and their access rules. Health checks and the console's files need no authentication. Other routes
+ * accept the same callers as the client port.
  *
- * <p>Browsers send whatever a page of another site asks them to. So that no such page can change anything, what changes something takes only
- * bodies that are called JSON, which browsers send to no other site. So that none can read anything either, by giving its own host's name this
- * node's address, the API answers only under the node's own names and under addresses.
+ * <p>A page of another site can make a browser send requests here. To block such writes, routes that change data
+ * require the JSON content type, which browsers do not send across sites. To block reads by DNS rebinding, the API
+ * accepts only node names and IP addresses as the host.
  */
 final class Routes {
-    /** Answers a request of somebody who may ask for it. */
+    /** Handles a request that has passed the access checks. */
     interface Answer {
         void to(Exchange exchange, Peer peer);
     }
@@ -47,7 +47,7 @@ final class Routes {
     private final NodeHosts nodes;
     private final UnreadBytes unread;
 
-    /** None yet. */
+    /** Creates an empty routing table. */
     Routes(Authenticator authenticator, Gatekeeper gatekeeper, NodeHosts nodes, UnreadBytes unread) {
         this.unread = unread;
         this.authenticator = authenticator;
@@ -55,22 +55,22 @@ final class Routes {
         this.nodes = nodes;
     }
 
-    /** For everybody. */
+    /** Adds a GET route that needs no authentication. */
     void open(String path, Consumer<Exchange> answer) {
         routes.put(path, new Route(HttpMethod.GET, true, (exchange, peer) -> answer.accept(exchange)));
     }
 
-    /** For those who are known, if the cluster has access control. */
+    /** Adds a GET route that needs authentication if access control is enabled. */
     void get(String path, Answer answer) {
         routes.put(path, new Route(HttpMethod.GET, false, answer));
     }
 
-    /** The same, of what takes a body or changes something. */
+    /** Adds a POST route that needs authentication if access control is enabled. */
     void post(String path, Answer answer) {
         routes.put(path, new Route(HttpMethod.POST, false, answer));
     }
 
-    /** Exchanges something for a token, so for everybody. */
+    /** Adds a POST route that exchanges credentials for a token, and so needs no authentication. */
     void login(String path, Consumer<Exchange> answer) {
         routes.put(path, new Route(HttpMethod.POST, true, (exchange, peer) -> answer.accept(exchange)));
     }
@@ -82,7 +82,7 @@ final class Routes {
                     HttpVersion.HTTP_1_1,
                     isTooLong ? HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE : HttpResponseStatus.BAD_REQUEST);
             HttpUtil.setContentLength(refusal, 0);
-            // What follows would be taken for other requests.
+            // Close the connection, or the remaining bytes would be parsed as further requests.
             channel.writeAndFlush(refusal).addListener(ChannelFutureListener.CLOSE);
             return;
         }
@@ -141,7 +141,7 @@ final class Routes {
 
     private void requireOwnHost(Exchange exchange) {
         String header = exchange.header(HttpHeaderNames.HOST);
-        if (header == null || exchange.tls() != null) { // no browser, or one that has checked the certificate
+        if (header == null || exchange.tls() != null) { // not a browser, or it has verified the certificate
             return;
         }
         String host = header.replaceFirst(":[0-9]*$", "").toLowerCase(Locale.ROOT);

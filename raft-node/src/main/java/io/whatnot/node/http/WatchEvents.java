@@ -21,10 +21,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A watch as server-sent events (HTML standard, 9.2): each has a WatchReply. Progress comes twice a second, which shows that the node is there.
+ * Streams a watch as server-sent events (HTML standard, 9.2). Each event contains a WatchReply. Progress is sent twice
+ * a second, which shows that the node is alive.
  *
- * <p>The watch gets credit for what the browser has taken, but for no more than {@link #BYTES_A_SECOND_MAX}. So one that does not read costs little memory, and one that
- * looks at a busy cluster little time: it is left behind, and at last told that events are missing.
+ * <p>The watch gets credit for the bytes that the browser has accepted, up to {@link #BYTES_A_SECOND_MAX}. So a browser
+ * that does not read costs little memory, and a browser that watches a busy cluster costs little time. It falls behind,
+ * and is eventually notified that events are missing.
  */
 final class WatchEvents implements FrameStream<V1.WatchReply> {
     private static final long CREDIT_BYTES = 1 << 20;
@@ -33,7 +35,7 @@ final class WatchEvents implements FrameStream<V1.WatchReply> {
 
     private final Channel channel;
     private final FrameListener<V1.WatchFrame> engine;
-    /** Until when what was sent would take at the highest rate; for the event loop alone. */
+    /** When the bytes sent so far would finish at the maximum rate. Used only on the event loop. */
     private long paidUntilNanos = System.nanoTime();
 
     private WatchEvents(Engine engine, Peer peer, Channel channel) {
@@ -41,7 +43,7 @@ final class WatchEvents implements FrameStream<V1.WatchReply> {
         this.engine = engine.watch(this, peer);
     }
 
-    /** Answers an exchange by a watch that lasts as long as the connection. To be called on its event loop. */
+    /** Responds with a watch that lasts as long as the connection. Call it on the connection's event loop. */
     static void start(Engine engine, Peer peer, V1.StartWatch.Builder watch, Exchange exchange) {
         Channel channel = exchange.channel();
         HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
@@ -49,9 +51,9 @@ final class WatchEvents implements FrameStream<V1.WatchReply> {
         response.headers().set(HttpHeaderNames.CONTENT_TYPE, "text/event-stream");
         HttpUtil.setTransferEncodingChunked(response, true);
         channel.writeAndFlush(response);
-        channel.pipeline().remove(ReadTimeoutHandler.class); // a browser that listens says nothing
-        channel.pipeline().removeLast(); // other requests on this connection are not heard any more
-        channel.config().setAutoRead(true); // else nobody would notice that it is gone
+        channel.pipeline().remove(ReadTimeoutHandler.class); // a listening browser sends no data
+        channel.pipeline().removeLast(); // ignore further requests on this connection
+        channel.config().setAutoRead(true); // needed to detect a closed connection
         WatchEvents events = new WatchEvents(engine, peer, channel);
         channel.closeFuture().addListener(closed -> events.engine.closed(StreamFailure.CLOSED));
         events.engine.frame(V1.WatchFrame.newBuilder()

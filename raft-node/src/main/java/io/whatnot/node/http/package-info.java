@@ -1,6 +1,6 @@
 /**
- * What a node serves by HTTP: health checks, metrics, an API in JSON, and the console, which uses that API. All of it works without a leader,
- * and says so.
+ * A node's HTTP interface: health checks, metrics, a JSON API, and the console, which uses that API. They all work
+ * without a leader, and report when there is none.
  */
 @NullMarked
 package io.whatnot.node.http;

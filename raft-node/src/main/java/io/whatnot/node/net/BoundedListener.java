@@ -40,7 +40,7 @@ public final class BoundedListener implements AutoCloseable {
     private final Runnable refused;
     private final AtomicInteger connections = new AtomicInteger();
     private final Map<SocketAddress, Channel> channels = new ConcurrentHashMap<>();
-    /** How many of them there are from each address. */
+    /** The number of connections from each address. */
     private final Map<InetAddress, Integer> byAddress = new ConcurrentHashMap<>();
 
     private final AtomicLong warnNanos = new AtomicLong(System.nanoTime() - WARN_NANOS);
@@ -87,7 +87,7 @@ public final class BoundedListener implements AutoCloseable {
         return connections.get();
     }
 
-    /** Closes the connection with that address at its other end, if there is one, and forgets what was to be sent. */
+    /** Closes the connection to this remote address, if there is one, and discards unsent data. */
     public void disconnect(SocketAddress remote) {
         Channel channel = channels.get(remote);
         if (channel != null) {
@@ -105,7 +105,7 @@ public final class BoundedListener implements AutoCloseable {
     /** Whether the limits allow this connection. */
     private boolean admits(Channel channel) {
         SocketAddress remote = channel.remoteAddress();
-        if (remote == null) { // gone already
+        if (remote == null) { // already closed
             return false;
         }
         InetAddress address = ((InetSocketAddress) remote).getAddress();

@@ -10,21 +10,21 @@ import java.io.IOException;
 /**
  * How a node's connections are secured.
  *
- * @param forClients what its port for clients shows
- * @param forNodes what its port for other nodes shows
- * @param toNodes what it shows when it connects to another node
+ * @param forClients the credentials of the client port
+ * @param forNodes the credentials of the port for other nodes
+ * @param toNodes the credentials for connecting to another node
  */
 public record NodeTransport(ServerCredentials forClients, ServerCredentials forNodes, ChannelCredentials toNodes) {
-    /** Not at all: whoever is on the way can read and change everything. */
+    /** No security: anyone on the network path can read and change all traffic. */
     public static final NodeTransport PLAIN_TEXT = new NodeTransport(
             InsecureServerCredentials.create(),
             InsecureServerCredentials.create(),
             InsecureChannelCredentials.create());
 
     /**
-     * By TLS. Nodes show each other certificates of the cluster's nodes.
+     * Creates a TLS transport. Nodes authenticate each other with the cluster's node certificates.
      *
-     * @param clientsShow whether clients have to show a certificate
+     * @param clientsShow whether clients must present a certificate
      * @throws IOException if a file can't be read
      */
     public static NodeTransport tls(TlsFiles files, String cluster, boolean clientsShow) throws IOException {

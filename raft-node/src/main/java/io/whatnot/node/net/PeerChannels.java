@@ -23,7 +23,7 @@ public final class PeerChannels {
         return open(endpoint, InsecureChannelCredentials.create());
     }
 
-    /** The same, secured by what is given. */
+    /** Opens a channel to {@code host:port} with the given credentials. Callbacks run on its event loop. */
     public static ManagedChannel open(String endpoint, ChannelCredentials credentials) {
         return NettyChannelBuilder.forTarget(Endpoints.target(endpoint), credentials)
                 .maxInboundMessageSize(FRAME_BYTES_MAX)

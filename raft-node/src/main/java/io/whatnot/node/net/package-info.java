@@ -1,4 +1,4 @@
-/** How a node listens, with a bound on how many may be connected at once, and how it connects to other nodes. */
+/** Listeners with connection limits, and connections to other nodes. */
 @NullMarked
 package io.whatnot.node.net;
 

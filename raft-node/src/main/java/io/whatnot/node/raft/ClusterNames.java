@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * What the libraries call a cluster. They accept fewer names than the configuration. A name that a library accepts stays as it is, so that running
- * clusters keep theirs.
+ * Maps the cluster name to names for the libraries, which accept fewer names than the configuration does. A name that a
+ * library accepts is not changed, so that running clusters keep their names.
  */
 final class ClusterNames {
     private static final Pattern RAFT = Pattern.compile("[A-Za-z][A-Za-z0-9_-]*");
@@ -25,7 +25,7 @@ final class ClusterNames {
         return accepted(GOSSIP, cluster);
     }
 
-    /** Different clusters have different names: one in hexadecimal has 127 characters, and a cluster's own name at most 63. */
+    /** Encodes an unsupported name in hex. Names can't collide: encoded ones have 127 characters, others at most 63. */
     private static String accepted(Pattern names, String cluster) {
         return names.matcher(cluster).matches()
                 ? cluster

@@ -1,6 +1,6 @@
 package io.whatnot.node.raft;
 
-/** What is to happen when a node can't go on. */
+/** Handles an error after which the node can't continue. */
 public interface FatalError {
     /** Stops the node; called by any thread, perhaps more than once, and does not wait. */
     void stop(String why);

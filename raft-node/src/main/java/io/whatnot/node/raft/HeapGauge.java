@@ -10,13 +10,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** How large the heap of this process may become, and how much of it is in use. */
+/** Measures the maximum size and the usage of this process's heap. */
 final class HeapGauge {
     private static final List<MemoryPoolMXBean> POOLS = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isCollectionUsageThresholdSupported())
             .toList();
 
-    /** In use by more than that, the heap is full, and values are refused. */
+    /** At this usage the heap counts as full, and values are refused. */
     private static final int FULL_PERCENT = 80;
 
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -31,7 +31,7 @@ final class HeapGauge {
     private long nextNanos;
     private long pauseNanos = PAUSE_NANOS_MIN;
 
-    /** @param logBytes the most bytes of the log that are in the heap; 0 if it is on disk */
+    /** @param logBytes the maximum heap size of the log; 0 if the log is on disk */
     HeapGauge(long logBytes) {
         this(
                 logBytes,
@@ -43,7 +43,7 @@ final class HeapGauge {
                 System::nanoTime);
     }
 
-    /** @param collector where a collection is asked for, which may take a while */
+    /** @param collector runs the requested garbage collections, which may be slow */
     HeapGauge(long logBytes, Executor collector, LongSupplier nanoTime) {
         this.logBytes = logBytes;
         this.collector = collector;
@@ -60,8 +60,9 @@ final class HeapGauge {
     }
 
     /**
-     * Whether to ask for a collection. When values are refused little is allocated, so the JVM may never collect what clients have deleted
-     * since, and values would be refused for good. If a collection does not help, the next is asked for after twice the time.
+     * Whether to request a garbage collection. While values are refused, little is allocated. So the JVM may never
+     * collect the data that clients delete, and values would be refused for ever. If a collection does not help, the
+     * interval doubles.
      */
     synchronized boolean isCollectionDue(int percent) {
         long now = nanoTime.getAsLong();
@@ -83,8 +84,8 @@ final class HeapGauge {
     }
 
     /**
-     * How much of the heap was in use after the latest collection, in percent. What was freed since without a collection of
-     * its own, as by G1 while the program runs, counts as free.
+     * The heap usage after the latest collection, in percent. Memory freed since then, for example concurrently by G1,
+     * counts as free.
      */
     private static int usedPercent() {
         long afterCollection = 0;

@@ -11,19 +11,19 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Timers that sleep until something is due. JRaft's own are wheels that turn every millisecond, several a node: a thousand
- * wake-ups a second each, also when nothing happens. The timers that decide whether a leader or a majority is alive are
- * {@link PatientTimer}s. JRaft finds this factory by itself, for the whole process.
+ * Creates timers that sleep until a task is due. JRaft's default is several timer wheels per node, and each wakes up
+ * every millisecond, even when idle. The timers that decide whether a leader or a majority is alive are
+ * {@link PatientTimer}s. JRaft loads this factory as a service, for the whole process.
  */
 @SPI(priority = 100)
 public final class IdleRaftTimerFactory extends DefaultRaftTimerFactory {
     /**
-     * How often a follower looks, in an election time-out, whether it has heard its leader within the last one. JRaft would
-     * look once, and so notice a dead leader only after up to two.
+     * How many times per election timeout a follower checks whether its leader has timed out. By default JRaft checks
+     * once, so it can take two timeouts to detect a dead leader.
      */
     private static final int LOOKS_FOR_LEADER = 4;
 
-    /** For JRaft. */
+    /** Called by JRaft's service loader. */
     public IdleRaftTimerFactory() {}
 
     @Override

@@ -18,7 +18,7 @@ final class LeaderChanges {
         this.electionTimeoutMillis = electionTimeoutMillis;
     }
 
-    /** There is a leader in that term. Returns advice for the operator if there were many in the last minute, else null. */
+    /** Records the leader of a term. Returns advice if the last minute had many leader changes, else null. */
     synchronized @Nullable String leaderIn(long term, long nowNanos) {
         if (term == lastTerm) {
             return null;

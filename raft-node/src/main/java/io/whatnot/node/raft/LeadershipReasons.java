@@ -3,7 +3,7 @@ package io.whatnot.node.raft;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
 
-/** Why a leader is one no more, for operators. JRaft's own texts are for its developers. */
+/** Explains to operators why a leadership ended. JRaft's own messages are written for its developers. */
 final class LeadershipReasons {
     private LeadershipReasons() {}
 

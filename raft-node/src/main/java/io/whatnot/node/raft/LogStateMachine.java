@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The log's end of JRaft: brings committed entries, leadership and snapshots to the engine. */
+/** The JRaft state machine. Passes committed entries, leadership changes and snapshots to the engine. */
 final class LogStateMachine extends StateMachineAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(LogStateMachine.class);
 
@@ -56,14 +56,14 @@ final class LogStateMachine extends StateMachineAdapter {
     private final LeaderChanges changes;
     private final CommitNotices notices;
     private final AtomicBoolean snapshotUnderWay = new AtomicBoolean();
-    /** Held while it is told who leads, by JRaft's thread or by who has learned where the leader is. */
+    /** Guards leadership notifications. They come from JRaft's thread and from threads that learn member endpoints. */
     private final Object leadership = new Object();
 
-    /** What failed after the last entry; told once. */
+    /** The tasks that failed after the last entry, so that a repeated failure is logged only once. */
     private final Set<String> failing = new HashSet<>();
 
     private @Nullable PeerId followed;
-    /** The latest that is on disk, or will be soon. */
+    /** The latest epoch that is on disk, or will be soon. */
     private long epoch;
 
     private volatile long appliedIndex;
@@ -103,11 +103,11 @@ final class LogStateMachine extends StateMachineAdapter {
         this.epoch = metadata.metadata().epoch();
     }
 
-    /** What JRaft hands back with an entry of this node's, or tells that it failed. */
+    /** The closure of an entry that this node appended. JRaft returns it with the entry, or runs it on failure. */
     record Appended(ReplicatedLog.Context context) implements Closure {
         @Override
         public void run(Status status) {
-            // Told of success elsewhere, by applying; whatever else JRaft says, the entry may have been replicated.
+            // Applying the entry reports success. After any failure, the entry may still have been replicated.
             if (!status.isOk()) {
                 context.failed();
             }
@@ -142,8 +142,8 @@ final class LogStateMachine extends StateMachineAdapter {
     }
 
     /**
-     * Does what is not part of applying an entry, and is tried again with the next one. An exception there would stop all
-     * nodes at the same entry, though their states are right.
+     * Runs a task that is not part of applying an entry. A failed task is retried after the next entry. An uncaught
+     * exception would stop all nodes at the same entry, although their states are correct.
      */
     private void beside(String what, Runnable step) {
         try {
@@ -156,7 +156,7 @@ final class LogStateMachine extends StateMachineAdapter {
         }
     }
 
-    /** Whether the log says that a leader knows of this node's loss. */
+    /** Checks whether the log confirms that a leader knows of this node's lost state. */
     private void lookForItself() {
         if (lostState.isLost()) {
             if (elections.hasBegun(listener.image().epoch())) {
@@ -170,7 +170,7 @@ final class LogStateMachine extends StateMachineAdapter {
         }
     }
 
-    /** Has the epoch on disk soon; nothing waits for that. */
+    /** Writes a new epoch to disk in the background. */
     private void noteEpoch() {
         long begun = listener.image().epoch();
         if (begun > epoch) {
@@ -180,13 +180,13 @@ final class LogStateMachine extends StateMachineAdapter {
         }
     }
 
-    /** Others go on; this node is no worse off than one that is not there. */
+    /** Stops this node because its version is too old. The other nodes continue as if it were down. */
     private void tooOld(UnsupportedLevelException why) {
         LOG.error("this node's version is too old for its cluster: {}", why.getMessage());
         fatal.stop("its version is too old for its cluster: " + why.getMessage());
     }
 
-    /** Where clients reach the members is other than before; perhaps that of the leader has come to be known. */
+    /** Called when the members' client endpoints change. The leader's endpoint may have just become known. */
     void members(List<String> clients) {
         listener.members(clients);
         synchronized (leadership) {
@@ -270,8 +270,8 @@ final class LogStateMachine extends StateMachineAdapter {
     // ---- snapshots
 
     /**
-     * Makes a snapshot after so many entries or bytes, and whenever the log is full. JRaft keeps what came after the snapshot before, so
-     * the log can still be full after one.
+     * Takes a snapshot after the given number of entries or bytes, and whenever the log is full. JRaft keeps the
+     * entries since the previous snapshot, so the log can still be full afterwards.
      */
     void snapshotIfDue(Node node, SizedLogStorage storage, long entries, long bytes, long bytesMax) {
         boolean due = appliedIndex - snapshotIndex >= entries
@@ -294,7 +294,7 @@ final class LogStateMachine extends StateMachineAdapter {
         }
     }
 
-    /** The last entry that was applied, or is in the snapshot that was taken in. */
+    /** The index of the last entry that was applied or restored from a snapshot. */
     long appliedIndex() {
         return appliedIndex;
     }

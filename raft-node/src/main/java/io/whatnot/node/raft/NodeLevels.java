@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says to other nodes what feature levels the software of this one supports and how much memory it has, and asks them for theirs. All
- * members are asked, learners too; before there are any, those of the settings.
+ * Exchanges supported feature levels and memory sizes with other nodes. It queries all members, including learners.
+ * Until members are known, it queries the nodes in the settings.
  */
 final class NodeLevels implements RpcProcessor<LevelRequest> {
     private static final long ANSWER_MILLIS = 1_000;
@@ -42,7 +42,7 @@ final class NodeLevels implements RpcProcessor<LevelRequest> {
         this.client = client;
     }
 
-    /** Tells what all of the others support, or why that is not known. */
+    /** Reports the feature level of every other node, or the reason why it is unknown. */
     void ask(Consumer<List<NodeLevel>> told) {
         List<CompletableFuture<NodeLevel>> asked =
                 others.get().stream().map(this::ask).toList();
@@ -59,7 +59,7 @@ final class NodeLevels implements RpcProcessor<LevelRequest> {
         return asked;
     }
 
-    /** A node that has just come back may be out of reach once more, until the way to it is tried anew. */
+    /** Retries, because a node that has just restarted may be unreachable until the channel reconnects. */
     private void ask(PeerId peer, int time, CompletableFuture<NodeLevel> asked) {
         Consumer<NodeLevel> answered = level -> {
             if (level.isKnown() || time == TIMES) {
@@ -81,7 +81,7 @@ final class NodeLevels implements RpcProcessor<LevelRequest> {
         }
     }
 
-    /** Asks nobody any more. */
+    /** Stops retrying. */
     void close() {
         scheduler.close();
     }

@@ -9,13 +9,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A timer for tasks that take other nodes for dead because they were silent. A node that was stalled itself, because its
- * machine was busy or its JVM collected garbage, heard nobody meanwhile, and what the others have sent still waits in its
- * sockets. So when a task is due, this timer first gives the node time to read: the task runs after a short pause that was not
- * itself a stall. The task never runs more than half its delay late because of that.
+ * A timer for tasks that treat silent nodes as dead. This node may itself have been stalled by a busy machine or by
+ * garbage collection, with messages from other nodes still unread in its sockets. So when a task is due, the timer
+ * first gives the node time to read: the task runs after a short pause without a stall. This never postpones the task
+ * by more than half its delay.
  */
 final class PatientTimer implements Timer {
-    /** The pause is this part of the delay. */
+    /** The pause is the delay divided by this number. */
     private static final int PAUSE_PART = 16;
 
     private final Scheduler scheduler;

@@ -59,16 +59,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The engine's log over JRaft, in memory or on disk. Snapshots, by count and by bytes, keep it short. Those of a log in
- * memory are gone with it when the process is; those of a log on disk are synced like it, and are there again.
+ * The engine's log on JRaft, in memory or on disk. Snapshots, triggered by entry count and by size, keep it short. An
+ * in-memory log and its snapshots are lost when the process ends. An on-disk log and its snapshots are synced and
+ * survive a restart.
  *
- * <p>{@link LostState}, {@link Elections} and {@link Rejoin} decide what a voter may do that comes back without its log. {@link Bootstrap}
- * starts a new cluster.
+ * <p>{@link LostState}, {@link Elections} and {@link Rejoin} decide what a voter may do after it restarts without its
+ * log. {@link Bootstrap} starts a new cluster.
  */
 public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLog.class);
 
-    /** Heartbeats are most of what an idle cluster does. A follower elects a new leader only after it has missed all of these. */
+    /** Heartbeats are most of an idle cluster's work. A follower starts an election only after missing this many. */
     private static final int HEARTBEATS_IN_ELECTION_TIMEOUT = 5;
 
     private static final int RPC_THREADS = 8;
@@ -89,7 +90,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     /** Client for Whatnot's own peer messages. It uses separate streams from JRaft. */
     private final RaftRpcClient peerRpc = new RaftRpcClient();
 
-    /** Asks and tells other nodes what is not JRaft's, and writes metadata that nobody waits for. */
+    /** Runs Whatnot's own peer requests and background metadata writes. */
     private final SystemScheduler scheduler = new SystemScheduler("whatnot-raft-peers");
 
     private final CommitNotices notices = new CommitNotices(scheduler);
@@ -109,7 +110,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     private boolean closed;
 
     /**
-     * A log that takes no part yet. Checks the folder and listens.
+     * Checks the folder and starts listening. The log does not take part in the cluster yet.
      *
      * @throws IOException if the folder can't be used or belongs to another node, or the address can't be listened at
      */
@@ -240,7 +241,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
         return String.valueOf(root.getMessage());
     }
 
-    // ---- as the engine sees it
+    // ---- used by the engine
 
     @Override
     public void start(Listener listener) {
@@ -262,7 +263,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
         }
     }
 
-    /** The cluster is founded: this node is one of its voters, or was. */
+    /** Starts JRaft, once this node has bootstrapped the cluster or may join it. */
     private synchronized void takePart(Listener listener) {
         if (closed) {
             return;
@@ -318,8 +319,8 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     }
 
     /**
-     * What JRaft is to go by until the log says more. While two configurations both had a say it is both together: where
-     * that matters, in an election, all of them have to agree anyway.
+     * The configuration that JRaft uses until the log provides one. For a joint configuration, this is the union of old
+     * and new voters. That matters only in an election, where all of them must agree anyway.
      */
     private Configuration lastConfiguration() {
         Configuration last = new Configuration();
@@ -329,8 +330,8 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     }
 
     /**
-     * At SIGUSR2 JRaft describes itself in files, in the folder the process was started in if nobody says otherwise. It is
-     * told once, before the first node of the process.
+     * Sets the folder for the diagnostic files that JRaft writes on SIGUSR2; the default is the working directory. The
+     * folder is set once, before the first node of the process starts.
      */
     static void keepDescriptionsIn(Path folder) {
         for (String what : new String[] {"node.describe", "node.metrics", "thread.pool.metrics"}) {
@@ -447,7 +448,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
         changes.change(change, told);
     }
 
-    /** Makes a snapshot when the log has grown long enough since the last one; notes when it has become whole. */
+    /** Takes a snapshot if one is due, and marks the log as complete once the node has caught up. */
     private void afterApplying() {
         LogStateMachine fsm = machine;
         Node running = node;
@@ -461,9 +462,9 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
         }
     }
 
-    // ---- as the node sees it
+    // ---- used by the node
 
-    /** What this node is in its cluster, in a word: leader, follower, or that it has lost its log. */
+    /** Returns this node's role in one word, such as leader, follower, or rejoining (after losing its log). */
     public String role() {
         Node running = node;
         if (running == null && metadata.metadata().membership().joined() && !elections.knowsVoters()) {
@@ -488,13 +489,12 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     /**
      * A member, as far as this node knows.
      *
-     * @param who its name and endpoints; the name is its endpoint for nodes, and that for clients empty, where they are not
-     *     known
-     * @param role voter or learner; of a node of the settings that is none of both, "not a member now"
+     * @param who its name and endpoints; if unknown, the name is the Raft endpoint and the client endpoint is empty
+     * @param role voter or learner; "not a member now" for a node in the settings that is neither
      */
     public record Listed(RaftMember who, String role) {}
 
-    /** All members as far as this node knows, and the nodes of its settings that are none. */
+    /** Returns all known members, plus the nodes in the settings that are not members. */
     public List<Listed> members() {
         Voters configuration = metadata.metadata().configuration();
         Map<String, Listed> listed = new TreeMap<>();
@@ -513,7 +513,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
         return List.copyOf(listed.values());
     }
 
-    /** How large the log is, and how it is kept short; for the node's status. */
+    /** Returns log size and snapshot counters for the node's status. */
     public Map<String, Long> counters() {
         LogStateMachine fsm = machine;
         return fsm == null
@@ -530,23 +530,23 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
         return metadata.metadata().term();
     }
 
-    /** The voters as far as this node knows, by where nodes reach them. */
+    /** The Raft endpoints of the voters that this node knows. */
     List<String> voters() {
         return metadata.metadata().configuration().all();
     }
 
-    /** What JRaft has appended here. */
+    /** The entries that JRaft has appended on this node. */
     LogStorage entries() {
         return storage;
     }
 
-    /** Where clients reach the node with that Raft endpoint; null if that is not known. */
+    /** The client endpoint of the given peer; null if unknown. */
     private @Nullable String clientEndpoint(@Nullable PeerId peer) {
         RaftMember member = peer == null ? null : members.at(peer.getEndpoint().toString());
         return member == null ? null : member.client();
     }
 
-    /** What membership needs of this log. */
+    /** The view of this log that the membership code uses. */
     private final class OwnLog implements RaftMembership.Log {
         @Override
         public @Nullable Node node() {
@@ -573,9 +573,9 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
         }
     }
 
-    // ---- new epochs, and voters without memory
+    // ---- new epochs, and voters with lost state
 
-    /** Whether this node, should it lead, may say how far the log is: not before it has begun its epoch, if it is to. */
+    /** Whether this node, if it is the leader, may serve read indexes. If it must begin an epoch, that comes first. */
     private boolean serves() {
         Listener told = listener;
         long term = metadata.metadata().term();
@@ -602,7 +602,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
             return "";
         }
         if (running.isLeader()) {
-            return serves() ? null : ""; // nothing comes before the entry that begins its epoch
+            return serves() ? null : ""; // the entry that begins the epoch must come first
         }
         PeerId leader = running.getLeaderId();
         return leader == null ? "" : leader.getEndpoint().toString();
@@ -634,7 +634,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
         synchronized (this) {
             closed = true;
         }
-        handOver(); // while all else still works
+        handOver(); // while the other components still run
         bootstrap.close();
         rejoin.close();
         autopilot.close();
@@ -667,11 +667,11 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     }
 
     /**
-     * Lets another node lead, if this one does, so that nobody has to wait for an election time-out when this one goes. To
-     * JRaft a node that hands over is no leader any more; it has to be there until the other has got what it lacks, and
-     * been told.
+     * Transfers leadership if this node is the leader, so that the cluster need not wait for an election timeout when
+     * it stops. JRaft stops reporting the node as leader once the transfer begins. But the node must keep running until
+     * its successor has caught up and been asked to take over.
      *
-     * @return whether this node led, and now follows another
+     * @return whether this node was the leader and now follows another node
      */
     public boolean handOver() {
         Node running = node;
@@ -688,7 +688,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
                 return true;
             }
             if (running.getNodeState() == com.alipay.sofa.jraft.core.State.STATE_LEADER) {
-                return false; // the other did not take over
+                return false; // the other node did not take over
             }
             try {
                 TimeUnit.MILLISECONDS.sleep(HAND_OVER_POLL_MILLIS);

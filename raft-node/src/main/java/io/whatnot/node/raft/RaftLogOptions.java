@@ -6,27 +6,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node's log has to know.
+ * The options of a node's Raft log.
  *
  * @param cluster the cluster's name
  * @param node the node's name
- * @param endpoint where the others reach its Raft server, {@code host:port}: one of the voters
- * @param listen where its Raft server listens, {@code host:port}; another than {@code endpoint} if its machine has more
- *     than one address, or the others see it under a different one
- * @param members the founding voters; of a node that joins, members that it knows, itself too
- * @param folder where it keeps its metadata, and log and snapshots if they are on disk, else snapshots as long as it runs
- * @param electionTimeoutMillis after so long without a leader an election begins
- * @param electionDelayMillisMax or up to so much later, at random, so that not all begin at once
- * @param snapshotEntries after so many entries a snapshot is made
- * @param snapshotBytes or after about so many bytes of them
- * @param logBytesMax with more than about so many bytes in the log no further requests are taken
+ * @param endpoint the advertised address of its Raft server, {@code host:port}: one of the voters
+ * @param listen where its Raft server listens, {@code host:port}; differs from {@code endpoint} if the machine has
+ *     several addresses, or other nodes reach it at a different address
+ * @param members the founding voters; for a joining node, the members that it knows, including itself
+ * @param folder stores the metadata, an on-disk log and its snapshots, or the temporary snapshots of an in-memory log
+ * @param electionTimeoutMillis the time without a leader after which an election begins
+ * @param electionDelayMillisMax the maximum extra random delay, so that nodes do not all begin an election at once
+ * @param snapshotEntries the number of entries after which a snapshot is taken
+ * @param snapshotBytes the approximate size of entries after which a snapshot is taken
+ * @param logBytesMax the approximate log size above which requests are refused
  * @param logOnDisk whether log and snapshots are kept on disk, and outlive the process
- * @param digestEntries after so many entries the nodes compare their states; the same on all of them
+ * @param digestEntries the number of entries after which nodes compare their states; the same on all nodes
  * @param levelMax the newest feature level that the node's software supports
- * @param fresh whether to forget what is in the folder and found a new cluster
- * @param join whether to come to a cluster that is there, as a new node
- * @param autopilotDeadMillis after so long without an answer a voter's place is taken by a learner; 0: never
- * @param gossip by whom it finds the others; null: the settings name them
+ * @param fresh whether to discard the folder's data and bootstrap a new cluster
+ * @param join whether to join an existing cluster as a new node
+ * @param autopilotDeadMillis how long a voter may be silent before a learner replaces it; 0: never replace it
+ * @param gossip how the node discovers other nodes; null if the settings list them
  * @param transport how connections between nodes are secured
  */
 public record RaftLogOptions(
@@ -54,10 +54,10 @@ public record RaftLogOptions(
     }
 
     /**
-     * How a node finds others that its settings don't name.
+     * Options for discovering nodes that the settings do not list.
      *
-     * @param seeds where nodes reach some of them, {@code host:port}; the first one founds the cluster
-     * @param voters how many found it, and vote later
+     * @param seeds the Raft endpoints of some nodes, {@code host:port}; the first seed bootstraps the cluster
+     * @param voters the number of voters, at bootstrap and later
      */
     public record Gossip(List<String> seeds, int voters) {
         public Gossip {
@@ -65,7 +65,7 @@ public record RaftLogOptions(
         }
     }
 
-    /** This node, as the others know it. */
+    /** This node's name and advertised endpoints. */
     RaftMember self() {
         return members.stream()
                 .filter(member -> member.raft().equals(endpoint))

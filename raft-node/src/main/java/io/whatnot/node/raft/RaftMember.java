@@ -1,10 +1,10 @@
 package io.whatnot.node.raft;
 
 /**
- * A node of the cluster, as the others know it.
+ * The name and advertised endpoints of a node.
  *
  * @param name its name
  * @param client where clients reach it, {@code host:port}
- * @param raft where other nodes reach it, {@code host:port}: what configurations name it by
+ * @param raft where other nodes reach it, {@code host:port}; identifies the node in Raft configurations
  */
 public record RaftMember(String name, String client, String raft) {}

@@ -25,8 +25,8 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * What a node answers to others: JRaft's own requests but those of its command line, what a node without memory says to elections
- * spelt out, and our own.
+ * Registers the handlers for requests from other nodes: JRaft's requests, except those of its CLI, and Whatnot's own.
+ * The election handlers add the rules for nodes with lost state.
  */
 final class RaftProcessors {
     private RaftProcessors() {}
@@ -38,8 +38,8 @@ final class RaftProcessors {
             Elections elections,
             BooleanSupplier serves,
             List<RpcProcessor<?>> ours) {
-        // It is not told of streams that end. It would number that leader's requests from the start again, and a late
-        // answer to an old one would be taken for that to a new one, which then never gets its own.
+        // Do not notify this processor of closed streams. It would restart the numbering of the leader's requests. A
+        // late response to an old request would then be matched to a new request, whose own response would be lost.
         server.registerProcessor(new AppendEntriesRequestProcessor(executor));
         server.registerProcessor(new GetFileRequestProcessor(executor));
         server.registerProcessor(new InstallSnapshotRequestProcessor(executor));
@@ -50,7 +50,7 @@ final class RaftProcessors {
         ours.forEach(server::registerProcessor);
     }
 
-    /** Says on what terms it votes; votes for nobody right after a start, nor while it knows no configuration. */
+    /** Adds conditions to granted votes. Grants no vote right after a start, or without a known configuration. */
     private static final class Votes extends RequestVoteRequestProcessor {
         private final LostState lostState;
         private final Elections elections;
@@ -64,7 +64,7 @@ final class RaftProcessors {
         @Override
         public Message processRequest0(RaftServerService service, RequestVoteRequest request, RpcRequestClosure done) {
             if (!request.getPreVote() && (lostState.isQuiet() || !elections.knowsVoters())) {
-                // The term asked for, not a higher one: nobody is to step down because of this.
+                // Return the requested term, not a higher one, so that this refusal makes no node step down.
                 return RequestVoteResponse.newBuilder()
                         .setTerm(request.getTerm())
                         .setGranted(false)
@@ -78,7 +78,7 @@ final class RaftProcessors {
         }
     }
 
-    /** Does not stand because it is told to while it has no memory, or right after a start. */
+    /** Refuses a request to become a candidate while this node's state is lost, or right after a start. */
     private static final class TimeoutsNow extends TimeoutNowRequestProcessor {
         private final LostState lostState;
 
@@ -99,7 +99,7 @@ final class RaftProcessors {
         }
     }
 
-    /** Answers where to read only as a leader that serves: one that begins a new epoch does not yet. */
+    /** Answers read index requests only if this leader is serving, which it is not until its new epoch has begun. */
     private static final class ReadIndexes extends ReadIndexRequestProcessor {
         private final BooleanSupplier serves;
 

@@ -26,22 +26,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares what the replicas have become. Every so many entries each node digests its image, which is the same, byte for
- * byte, wherever the same entries were applied, and tells the others. Whoever differs from a majority that agrees is wrong,
- * whatever the reason, and stops, loudly: it must serve nobody, and comes back from the leader's snapshot. Where no
- * majority agrees a difference can only be reported.
+ * Detects replicas that have diverged. At a fixed interval of entries, each node sends a digest of its state image to
+ * the other nodes. The same entries always produce the same image, byte for byte. A node that differs from a majority
+ * with equal digests stops with an error, whatever the cause. It must not serve clients, and recovers from the leader's
+ * snapshot. Without such a majority, a difference is only logged.
  *
- * <p>Costs what writing a snapshot costs, on the snapshots' thread; nothing is told while an earlier digest is still made.
+ * <p>A digest costs as much as writing a snapshot, and runs on the snapshot thread. It is skipped if the previous
+ * digest is still being computed.
  */
 final class ReplicaDigests implements RpcProcessor<DigestNotice> {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaDigests.class);
 
-    /** Of each node so many of the latest things it said are kept. */
+    /** The number of recent digests kept for each node. */
     private static final int KEPT = 4;
 
     private static final long ANSWER_MILLIS = 5_000;
 
-    /** How the others are told. */
+    /** Sends a digest to the other nodes. */
     interface Others {
         void tell(DigestNotice notice);
     }
@@ -53,10 +54,10 @@ final class ReplicaDigests implements RpcProcessor<DigestNotice> {
     private final FatalError fatal;
     private final AtomicBoolean busy = new AtomicBoolean();
     /**
-     * An entry. After a loss of memory others come to be under the indexes of those that are lost, but in later terms.
+     * Identifies an entry. After a loss of state, new entries reuse the indexes of lost entries, but in later terms.
      *
-     * @param term in which it was appended
-     * @param index its place
+     * @param term the term in which it was appended
+     * @param index its index in the log
      */
     private record EntryId(long term, long index) implements Comparable<EntryId> {
         @Override
@@ -65,16 +66,16 @@ final class ReplicaDigests implements RpcProcessor<DigestNotice> {
         }
     }
 
-    /** By node and entry; of the nodes that are known alone, so that whoever says too much harms only what it says. */
+    /** Digests by node and entry, for known nodes only. A node that sends too many evicts only its own digests. */
     private final Map<String, TreeMap<EntryId, ByteString>> told = new TreeMap<>();
 
     private final Supplier<List<String>> members;
 
     /**
-     * @param self this node, as the others know it
-     * @param members all there are, this one too
-     * @param every after so many entries; the same on all nodes
-     * @param executor where digests are made
+     * @param self this node's Raft endpoint
+     * @param members all members, including this node
+     * @param every the number of entries between digests; the same on all nodes
+     * @param executor computes the digests
      */
     ReplicaDigests(
             String self,
@@ -91,7 +92,7 @@ final class ReplicaDigests implements RpcProcessor<DigestNotice> {
         this.fatal = fatal;
     }
 
-    /** Tells them over their Raft servers; nobody waits, and what gets lost is lost. */
+    /** Sends digests to the peers' Raft servers, without waiting or retrying. */
     static Others over(RaftRpcClient client, Supplier<List<PeerId>> peers) {
         return notice -> {
             for (PeerId peer : peers.get()) {
@@ -113,7 +114,7 @@ final class ReplicaDigests implements RpcProcessor<DigestNotice> {
         };
     }
 
-    /** An entry was applied, and gave this state. */
+    /** Called after an entry is applied, with the resulting state. */
     void applied(long index, long term, State state) {
         if (index % every == 0 && busy.compareAndSet(false, true)) {
             executor.execute(() -> {

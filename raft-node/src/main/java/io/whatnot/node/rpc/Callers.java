@@ -18,8 +18,8 @@ import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the {@link Authenticator} say who calls. With access control a call of somebody unknown ends here, before anything that it sends is
- * read; only a login gets through.
+ * Identifies callers with the {@link Authenticator}. With access control, an unauthenticated call is rejected before
+ * any of its messages is read. Only logins are exempt.
  */
 final class Callers implements ServerInterceptor {
     private static final Context.Key<Peer> PEER = Context.keyWithDefault("whatnot-peer", Peer.at(Origin.ELSEWHERE));
@@ -35,17 +35,17 @@ final class Callers implements ServerInterceptor {
         this.gatekeeper = gatekeeper;
     }
 
-    /** Of the call that is being begun. */
+    /** The caller of the call that is starting. */
     static Peer current() {
         return PEER.get();
     }
 
-    /** The address at the other end of the call that is being begun; null if it has none. */
+    /** The remote address of the call that is starting; null if there is none. */
     static @Nullable SocketAddress remote() {
         return REMOTE.get();
     }
 
-    /** The same without the port; empty if it has none. */
+    /** The remote address without the port; empty if there is none. */
     static String address() {
         return text(remote());
     }

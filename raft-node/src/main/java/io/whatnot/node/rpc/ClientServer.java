@@ -28,22 +28,22 @@ import java.util.function.Supplier;
 
 /** Serves the protocol of docs/protocol.md to clients. Frames are dealt with on the event loops, which never block. */
 public final class ClientServer implements AutoCloseable {
-    /** The largest frame that is taken from a client. */
+    /** The largest frame that the server accepts from a client. */
     public static final int FRAME_BYTES_MAX = 4 << 20;
 
     private static final int STREAMS_MAX = 64;
     private static final long CLOSE_MILLIS = 500;
 
     /**
-     * How many may be connected, and how long for nothing.
+     * Limits on the number of connections and their idle time.
      *
-     * @param connectionsMax the most connections at once
-     * @param idleMillis a connection without a call for so long is closed; its client opens another when it has one
+     * @param connectionsMax the maximum number of open connections
+     * @param idleMillis a connection without calls is closed after this time; the client reconnects for its next call
      */
     public record Limits(int connectionsMax, long idleMillis) {
         private static final long IDLE_MILLIS = 60_000;
 
-        /** With so many connections, and a minute. */
+        /** Returns limits with the given number of connections and an idle time of one minute. */
         public static Limits of(int connectionsMax) {
             return new Limits(connectionsMax, IDLE_MILLIS);
         }
@@ -57,9 +57,9 @@ public final class ClientServer implements AutoCloseable {
      *
      * @param credentials how connections are secured
      * @param cluster the name of the cluster
-     * @param nodes the machines whose nodes may pass on what operators ask of them
-     * @param gatekeeper tells who may call
-     * @param status makes the answer to a request for the node's status
+     * @param nodes the hosts whose nodes may forward operator commands
+     * @param gatekeeper checks the credentials of callers
+     * @param status supplies the node's status
      * @throws IOException if the address can't be listened at, usually because the port is taken
      */
     public ClientServer(
@@ -82,7 +82,7 @@ public final class ClientServer implements AutoCloseable {
                 .addStreamTracerFactory(new BrokenStreams(engine))
                 .intercept(new LoginCalls())
                 .intercept(new Callers(
-                        new Authenticator(cluster, nodes, gatekeeper), gatekeeper)) // the last is the first to be asked
+                        new Authenticator(cluster, nodes, gatekeeper), gatekeeper)) // the last interceptor runs first
                 .addService(LimitedMessages.of(new Service(engine, gatekeeper, listener, status).bindService()));
         try {
             server = builder.build().start();
@@ -109,7 +109,7 @@ public final class ClientServer implements AutoCloseable {
         listener.close();
     }
 
-    /** Counts the streams that gRPC ends before anybody here has seen what was sent. */
+    /** Counts the streams that gRPC closes before their data reaches the service. */
     private static final class BrokenStreams extends ServerStreamTracer.Factory {
         private final Engine engine;
 
@@ -124,7 +124,7 @@ public final class ClientServer implements AutoCloseable {
                 public void streamClosed(Status status) {
                     switch (status.getCode()) {
                         case RESOURCE_EXHAUSTED, INTERNAL, UNKNOWN -> engine.streamBroken();
-                        default -> {} // it ended well, or is counted by who ended it
+                        default -> {} // a normal end, or counted where it was closed
                     }
                 }
             };
@@ -158,7 +158,7 @@ public final class ClientServer implements AutoCloseable {
                     replies, stream -> engine.watch(stream, peer), PeerChannels::callingLoop, disconnecting());
         }
 
-        /** Closes the connection of the call that is being begun. */
+        /** Returns an action that closes the connection of the call that is starting. */
         private Runnable disconnecting() {
             SocketAddress remote = Callers.remote();
             return remote == null ? () -> {} : () -> listener.disconnect(remote);

@@ -21,7 +21,7 @@ final class LimitedMessages<T> implements Marshaller<T> {
         this.parser = parser;
     }
 
-    /** The same service with limited requests. */
+    /** Wraps a service so that its requests are checked against the limit. */
     static ServerServiceDefinition of(ServerServiceDefinition service) {
         ServerServiceDefinition.Builder limited =
                 ServerServiceDefinition.builder(service.getServiceDescriptor().getName());

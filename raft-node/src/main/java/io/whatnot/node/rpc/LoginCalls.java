@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds what somebody can do who has not shown who he is, which is to log in: so many calls at once, each of so long. Else slow senders
- * could fill the node's memory.
+ * Limits the number and duration of concurrent logins, the only calls that need no authentication. Otherwise slow
+ * senders could fill the node's memory.
  */
 final class LoginCalls implements ServerInterceptor {
     private static final int OPEN_MAX = 200;
@@ -51,7 +51,7 @@ final class LoginCalls implements ServerInterceptor {
             return new ServerCall.Listener<>() {};
         }
         BoundedCall<Q, P> bounded = new BoundedCall<>(call);
-        // On the connection's own event loop, where all else about the call happens.
+        // Use the connection's event loop, which handles all other events of the call.
         if (PeerChannels.callingLoop() instanceof ScheduledExecutorService loop) {
             bounded.end = loop.schedule(
                     () -> bounded.close(
@@ -88,7 +88,7 @@ final class LoginCalls implements ServerInterceptor {
         openByAddress.computeIfPresent(address, (same, count) -> count == 1 ? null : count - 1);
     }
 
-    /** A call that may end early; what is answered afterwards goes nowhere. */
+    /** A call that may be closed early. Later responses are discarded. */
     private static final class BoundedCall<Q, P> extends SimpleForwardingServerCall<Q, P> {
         private @Nullable Future<?> end;
         private boolean closed;

@@ -1,4 +1,4 @@
-/** The node's gRPC server for clients, and its way to other nodes as a client of theirs. */
+/** The node's gRPC server for clients. */
 @NullMarked
 package io.whatnot.node.rpc;
 

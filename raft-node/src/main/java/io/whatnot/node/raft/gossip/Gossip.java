@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the other nodes from a few of their addresses, and notices when one is gone. By SWIM (Das, Gupta, Motivala: Scalable
- * Weakly-consistent Infection-style Process Group Membership Protocol), as the library scalecube-cluster has it.
+ * Discovers other nodes from a few seed addresses, and detects when a node is gone. Uses the scalecube-cluster
+ * implementation of SWIM (Das, Gupta, Motivala: Scalable Weakly-consistent Infection-style Process Group Membership
+ * Protocol).
  */
 public final class Gossip implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Gossip.class);
@@ -30,9 +31,9 @@ public final class Gossip implements AutoCloseable {
     private volatile boolean begun;
 
     /**
-     * @param name the cluster, as the library accepts it
-     * @param self where nodes reach this one, {@code host:port}
-     * @param seeds where nodes reach some of the others
+     * @param name the cluster name, in a form that the library accepts
+     * @param self this node's Raft endpoint, {@code host:port}
+     * @param seeds the Raft endpoints of some other nodes
      */
     public Gossip(String name, String self, List<String> seeds, RaftRpcClient client) {
         this.transport = new GossipTransport(self, client);
@@ -47,18 +48,18 @@ public final class Gossip implements AutoCloseable {
                         .suspicionMult(SUSPICION_MULTIPLIER));
     }
 
-    /** What answers the other nodes. */
+    /** Returns the handler for gossip from other nodes. */
     public RpcProcessor<?> processor() {
         return transport;
     }
 
-    /** Begins to look for others; returns at once. */
+    /** Starts discovery and returns immediately. */
     public void start() {
         begun = true;
         cluster.start().subscribe(running -> started = running, failure -> LOG.error("gossip can't start", failure));
     }
 
-    /** Where nodes reach the others, in the same order everywhere. Empty as long as none is found. */
+    /** Returns the Raft endpoints of the other nodes found so far, in the same order on every node. */
     public List<String> others() {
         Cluster running = started;
         return running == null

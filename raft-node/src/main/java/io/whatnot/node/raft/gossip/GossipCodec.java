@@ -20,8 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gossip library's messages as bytes. Its classes can write and read themselves, but are meant for Java serialization, which makes objects
- * of any class that a stranger names. Here a number stands for each class of the library that is sent, and there are no others.
+ * Encodes and decodes the gossip library's messages. Its classes are designed for Java serialization, which
+ * instantiates any class that an attacker names. This codec identifies each message class by a number, and allows no
+ * other classes.
  */
 final class GossipCodec {
     private static final String LIBRARY = "io.scalecube.cluster.";
@@ -29,7 +30,7 @@ final class GossipCodec {
     private static final int NULL = -1;
     private static final int STRING = -2;
 
-    /** Their places are their numbers. */
+    /** The index in this list is the number of the class on the wire. */
     private static final List<Class<?>> CLASSES = List.of(
             known("Member"),
             known("transport.api.Message"),
@@ -43,7 +44,7 @@ final class GossipCodec {
             known("metadata.GetMetadataRequest"),
             known("metadata.GetMetadataResponse"));
 
-    /** In these an int says how much follows. */
+    /** In these classes, an int is the size of the data that follows. */
     private static final Set<Class<?>> WITH_SIZES = Set.of(
             known("transport.api.Message"),
             known("gossip.GossipRequest"),
@@ -68,9 +69,7 @@ final class GossipCodec {
         return bytes.toByteString();
     }
 
-    /**
-     * @throws IOException if that is no such message
-     */
+    /** @throws IOException if the bytes are not a gossip message */
     static Message decode(ByteString bytes) throws IOException {
         try {
             if (new Reader(bytes.newInput()).readObject() instanceof Message message) {
@@ -157,7 +156,7 @@ final class GossipCodec {
             return object;
         }
 
-        /** The library reserves room for as much as a size says, before it reads it. */
+        /** Validates sizes, because the library allocates memory for a size before it reads the data. */
         private int readInt() throws IOException {
             int read = data.readInt();
             if (current != null && WITH_SIZES.contains(current) && (read < 0 || read > data.available())) {
@@ -169,7 +168,7 @@ final class GossipCodec {
         private static Externalizable make(Class<?> type) throws IOException {
             try {
                 Constructor<?> constructor = type.getDeclaredConstructor();
-                constructor.setAccessible(true); // some of the classes are the library's own
+                constructor.setAccessible(true); // some of the classes are not public
                 return (Externalizable) constructor.newInstance();
             } catch (ReflectiveOperationException e) {
                 throw new IOException("the gossip library has no " + type + " that can be made", e);

@@ -18,12 +18,12 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-/** Gossip goes the way of all that nodes tell each other, so it is encrypted, and kept to this cluster, if that is. */
+/** Sends gossip over the node-to-node transport, so it gets the same encryption and restriction to this cluster. */
 final class GossipTransport implements Transport, RpcProcessor<GossipRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(GossipTransport.class);
 
     private static final long SEND_MILLIS = 1_000;
-    /** More that is not looked at yet is dropped, the oldest first: gossip is told again. */
+    /** The maximum number of unprocessed messages. Above it the oldest are dropped, because gossip is repeated. */
     private static final int UNREAD_MAX = 1_000;
 
     private final String self;

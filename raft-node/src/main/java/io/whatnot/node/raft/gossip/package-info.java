@@ -1,4 +1,4 @@
-/** How nodes find each other from a few addresses. Nothing that is safe only if gossip is right depends on it. */
+/** Discovery of nodes from a few seed addresses. Safety never depends on gossip being correct. */
 @NullMarked
 package io.whatnot.node.raft.gossip;
 

@@ -14,19 +14,21 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * A small file that something hangs on: lines of {@code key=value} that a person can read, and a checksum. Written beside,
- * synced, and moved into place, so that there is always a whole one.
+ * A small, critical file with readable {@code key=value} lines and a checksum. A write goes to a temporary file, which
+ * is synced and renamed, so the file is always complete.
  *
- * @param path where it is
- * @param purpose what to say where it can't be read: what it is for, and what to do
+ * @param path the file's path
+ * @param purpose the error text if the file can't be read: what it is for, and what to do
  * @param remedy what to do if it is damaged
  */
 record CheckedFile(Path path, String purpose, String remedy) {
     private static final String CHECKSUM = "crc32c=";
 
-    /** What was written last, by keys.
+    /**
+     * Reads the values, by key.
      *
-     * @throws IOException if the file can't be read, or is damaged */
+     * @throws IOException if the file can't be read, or is damaged
+     */
     Map<String, String> read() throws IOException {
         String text;
         try {
@@ -50,9 +52,11 @@ record CheckedFile(Path path, String purpose, String remedy) {
         return values;
     }
 
-    /** One of the values.
+    /**
+     * Returns the value of a key.
      *
-     * @throws IOException if there is none of that name */
+     * @throws IOException if the key is missing
+     */
     String value(Map<String, String> values, String key) throws IOException {
         String value = values.get(key);
         if (value == null) {
@@ -61,9 +65,11 @@ record CheckedFile(Path path, String purpose, String remedy) {
         return value;
     }
 
-    /** One that is true or false.
+    /**
+     * Returns the boolean value of a key.
      *
-     * @throws IOException if it is neither */
+     * @throws IOException if the value is neither true nor false
+     */
     boolean truth(Map<String, String> values, String key) throws IOException {
         String value = value(values, key);
         if (!value.equals("true") && !value.equals("false")) {
@@ -76,10 +82,12 @@ record CheckedFile(Path path, String purpose, String remedy) {
         return new IOException(path + " is damaged: " + how + ". " + remedy);
     }
 
-    /** Replaces what was written; returns when it is on disk.
+    /**
+     * Replaces the content, and returns when it is on disk.
      *
-     * @param lines each {@code key=value} and the end of the line
-     * @throws IOException if it can't be; what was written before is then still there */
+     * @param lines {@code key=value} lines, each ending in a newline
+     * @throws IOException if the write fails; the old content then remains
+     */
     void write(String lines) throws IOException {
         byte[] bytes = (lines + CHECKSUM + checksum(lines) + "\n").getBytes(StandardCharsets.UTF_8);
         Path beside = path.resolveSibling(path.getFileName() + ".new");
@@ -95,7 +103,7 @@ record CheckedFile(Path path, String purpose, String remedy) {
         sync(path.toAbsolutePath().resolveSibling("."));
     }
 
-    /** Has a file's bytes, or a folder's names, on disk when it returns. */
+    /** Syncs a file's content, or a folder's entries, to disk. */
     static void sync(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's data folder, opened: its metadata, and its log, which is in memory or in the folder too. What the node remembers
- * is decided by what is there and not by what is set: a log that is there, whole, and this node's is its memory; where there
- * is none a node that was a voter has lost it. What can be neither is refused, and left as it is.
+ * A node's open data folder: its metadata, and its log, which is in memory or in the folder. The folder's content, not
+ * the settings, decides whether the node has lost its state. With a complete log of its own, the node has kept its
+ * state. Without one, a former voter has lost it. A folder that fits neither case is refused and left unchanged.
  */
 public final class DataFolder {
     private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
@@ -54,7 +54,10 @@ public final class DataFolder {
         this.fatal = fatal;
     }
 
-    /** Who was alone, and now has others to find, belongs to another cluster than they: both would grant the same locks. */
+    /**
+     * Refuses the folder of a single-node cluster if the first seed creates another cluster. Both clusters would grant
+     * the same locks.
+     */
     private static void requireTheClusterOfTheSeeds(RaftMetadata known, RaftLogOptions options) throws IOException {
         RaftLogOptions.Gossip gossip = options.gossip();
         boolean isAlone = known.configuration().voters().equals(List.of(options.endpoint()))
@@ -73,9 +76,9 @@ public final class DataFolder {
     }
 
     /**
-     * Opens it and counts the start.
+     * Opens the folder and increments the start count.
      *
-     * @throws IOException if it can't be used, belongs to another node, or was put together from different times
+     * @throws IOException if the folder can't be used, belongs to another node, or mixes files from different times
      */
     public static DataFolder open(RaftLogOptions options, FatalError fatal) throws IOException {
         Path folder = options.folder();
@@ -133,7 +136,7 @@ public final class DataFolder {
         return new DataFolder(folder, metadata, logFolder, disk, configurations, whole, fatal);
     }
 
-    /** Makes the folder, and removes what is not to be there any more. */
+    /** Creates the folder and deletes obsolete files. */
     private static void clear(RaftLogOptions options, MetadataFile file, LogFolder logFolder) throws IOException {
         Path folder = options.folder();
         try {
@@ -163,7 +166,7 @@ public final class DataFolder {
         }
     }
 
-    /** Whether a whole log is this node's, and of the same time as its metadata. */
+    /** Checks that a complete log belongs to this node, and that neither the log nor the metadata is an old copy. */
     private static void check(
             LogFolder.Owner owner, @Nullable RaftMetadata found, RaftLogOptions options, LogFolder logFolder)
             throws IOException {
@@ -265,12 +268,12 @@ public final class DataFolder {
         return onDisk;
     }
 
-    /** Whether the log had all that this node ever acknowledged when it was opened. */
+    /** Whether the log, when it was opened, contained everything that this node ever acknowledged. */
     public boolean hadMemory() {
         return whole;
     }
 
-    /** For what may be gone when the process is. */
+    /** Returns the folder for files that need not outlive the process. */
     public Path volatileFolder() {
         return volatileIn(folder);
     }
@@ -279,16 +282,16 @@ public final class DataFolder {
         return onDisk ? logFolder.snapshots() : volatileFolder().resolve("snapshots");
     }
 
-    /** What to do if log or snapshots can't be used. */
+    /** Returns the advice for the operator if the log or the snapshots can't be used. */
     public String remedy() {
         return onDisk ? logFolder.remedy() : "Start the node again: the leader sends it the data";
     }
 
     /**
-     * Has the disk say, soon, that the log is whole; once, where it did not say so before.
+     * Marks the log as complete on disk, in the background, unless it is already marked.
      *
-     * @param index an entry that shows it
-     * @param stored up to where the log, or a snapshot, is on disk
+     * @param index the entry that must be on disk first
+     * @param stored supplies the last index that is on disk, in the log or in a snapshot
      */
     public void becomesWhole(long index, LongSupplier stored, Scheduler scheduler) {
         if (!told.get() && !told.getAndSet(true)) {
@@ -305,15 +308,15 @@ public final class DataFolder {
     }
 
     /**
-     * Has what is on disk be no memory any more, because it may be wrong: the next start is one without memory, and takes
-     * everything from the leader.
+     * Marks the data on disk as unusable, because it may be wrong. The node next starts with lost state, and gets all
+     * data from the leader.
      */
     public synchronized void distrust() {
         becomesIncomplete();
         distrusted = true;
     }
 
-    /** Has what is on disk be no memory until it becomes whole anew. */
+    /** Marks the log on disk as incomplete. It counts as lost state until it is marked complete again. */
     public void becomesIncomplete() {
         if (onDisk) {
             writeWhole(false);
@@ -333,7 +336,7 @@ public final class DataFolder {
         }
     }
 
-    /** Gives up the log, and removes what is not to outlive the process. */
+    /** Closes the log and deletes temporary files. */
     public void close() {
         storage.shutdown();
         try {

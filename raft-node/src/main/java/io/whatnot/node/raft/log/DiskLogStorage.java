@@ -21,9 +21,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JRaft's log on disk, in RocksDB: an entry is synced before its append returns, so before it is acknowledged.
- * Configurations are remembered in the metadata before their entries are in it. When it is opened every entry is read once:
- * a log with a hole or with bytes that have changed is refused as a whole. A write that fails stops the node.
+ * JRaft's log on disk, in RocksDB. An entry is synced before its append returns, and so before it is acknowledged. A
+ * configuration is saved in the metadata before its entry is appended. Opening the log reads every entry once, and
+ * refuses the whole log if an entry is missing or corrupt. A failed write stops the node.
  */
 final class DiskLogStorage implements SizedLogStorage {
     private final Path folder;
@@ -45,11 +45,11 @@ final class DiskLogStorage implements SizedLogStorage {
     }
 
     /**
-     * Opens a log, or makes one.
+     * Opens or creates a log.
      *
-     * @param group what JRaft calls the log when it reports a problem
-     * @param folder where it is
-     * @param configurations remembers a configuration, and tells whether it could
+     * @param group the name of the log in JRaft's error messages
+     * @param folder the log's folder
+     * @param configurations saves a configuration, and returns whether that succeeded
      * @throws IOException if it can't be opened, or not all of it can be read
      */
     static DiskLogStorage open(String group, Path folder, Predicate<Voters> configurations, FatalError fatal)
@@ -77,7 +77,7 @@ final class DiskLogStorage implements SizedLogStorage {
 
     private void readAll() throws IOException {
         first = rocks.getFirstLogIndex();
-        // What is before the first entry is dropped in the background and may be there yet.
+        // Entries before the first index are deleted in the background, and may still exist.
         last = Math.max(rocks.getLastLogIndex(), first - 1);
         for (long index = first; index <= last; index++) {
             LogEntry entry = rocks.getEntry(index);
@@ -105,7 +105,7 @@ final class DiskLogStorage implements SizedLogStorage {
                 old);
     }
 
-    /** The term of the last entry when it was opened; 0 if there was none. */
+    /** The term of the last entry when the log was opened; 0 if the log was empty. */
     long lastTermAtStart() {
         return lastTerm;
     }
@@ -137,7 +137,7 @@ final class DiskLogStorage implements SizedLogStorage {
         return first;
     }
 
-    /** The last entry's; 0 if there is none, as JRaft wants it. */
+    /** Returns the last index, or 0 for an empty log, as JRaft requires. */
     @Override
     public long getLastLogIndex() {
         long index = last;
@@ -208,7 +208,7 @@ final class DiskLogStorage implements SizedLogStorage {
         return true;
     }
 
-    /** Drops all. RocksDBLogStorage's own would leave an entry of term 0 as the last, which compares as the oldest of all. */
+    /** Drops all entries. RocksDBLogStorage's reset would leave a last entry of term 0, which compares as oldest. */
     @Override
     public boolean reset(long nextLogIndex) {
         return truncateSuffix(first - 1) && truncatePrefix(nextLogIndex);

@@ -1,13 +1,15 @@
 package io.whatnot.node.raft.log;
 
-/** How large each entry of a log is, in four bytes an entry, and all together. By one thread; the sum is for any. */
+/**
+ * Tracks the size of each log entry (four bytes per entry) and the sum. Single-threaded, except for reading the sum.
+ */
 final class EntrySizes {
     private int[] ring = new int[1024];
     private long first = 1;
     private long last;
     private volatile long sum;
 
-    /** The next entry; after {@link #clear} any. */
+    /** Adds the next entry. After {@link #clear}, any index is allowed. */
     void append(long index, int size) {
         if (last < first) {
             first = index;
@@ -28,14 +30,14 @@ final class EntrySizes {
         add(size);
     }
 
-    /** Forgets those before an index. */
+    /** Drops the entries before an index. */
     void dropBefore(long index) {
         for (; first < index && first <= last; first++) {
             add(-ring[slot(first)]);
         }
     }
 
-    /** Forgets those after an index. */
+    /** Drops the entries after an index. */
     void dropAfter(long index) {
         for (; last > index && last >= first; last--) {
             add(-ring[slot(last)]);

@@ -13,12 +13,12 @@ import java.util.stream.Stream;
 import org.rocksdb.NativeLibraryLoader;
 
 /**
- * Where a node keeps log and snapshots that outlive it, and whose they are. They count as its memory only if they are
- * <em>whole</em>: if they have all that this node ever acknowledged. They are not as long as a node without memory is still
- * being told what it has lost; should it stop before that, it begins again with nothing.
+ * The folder with a node's durable log and snapshots, and a file that names their owner. The node uses them only if
+ * they are <em>whole</em>: they contain everything that it ever acknowledged. They are not whole while a node with lost
+ * state is catching up. If the node stops during that time, it restarts with an empty log.
  */
 final class LogFolder {
-    /** In a node's data folder. */
+    /** The name of this folder inside the data folder. */
     static final String NAME = "raft-log";
 
     private final Path folder;
@@ -33,16 +33,16 @@ final class LogFolder {
     }
 
     /**
-     * Whose log it is.
+     * The node that owns the log.
      *
      * @param cluster the cluster it belongs to
      * @param node the node's name
-     * @param nonce of the node's metadata
-     * @param start how often the node had started when it was last opened
-     * @param whole whether it has all that the node ever acknowledged
+     * @param nonce the nonce of the node's metadata
+     * @param start the node's start count when the log was last opened
+     * @param whole whether the log contains everything that the node ever acknowledged
      */
     record Owner(String cluster, String node, long nonce, long start, boolean whole) {
-        /** Of the node with that metadata. */
+        /** Creates the owner record from a node's metadata. */
         static Owner of(RaftMetadata metadata, boolean whole) {
             return new Owner(metadata.cluster(), metadata.node(), metadata.nonce(), metadata.incarnation(), whole);
         }
@@ -60,14 +60,16 @@ final class LogFolder {
         return folder.resolve("snapshots");
     }
 
-    /** What to do if it can't be used. */
+    /** The advice for the operator if the log can't be used. */
     String remedy() {
         return "If you can't repair it, remove " + folder + " and start the node again: the leader sends it the data";
     }
 
-    /** Whose it is; nothing if there is no log.
+    /**
+     * Reads the owner; empty if there is no log.
      *
-     * @throws IOException if there is one, and nobody knows whose */
+     * @throws IOException if a log exists but its owner can't be determined
+     */
     Optional<Owner> owner() throws IOException {
         if (!Files.exists(owner.path())) {
             if (Files.exists(folder) && !isEmpty(folder)) {
@@ -96,7 +98,7 @@ final class LogFolder {
         }
     }
 
-    /** Says whose it is; returns when that is on disk. */
+    /** Writes the owner file, and returns when it is on disk. */
     void write(Owner of) throws IOException {
         Files.createDirectories(folder);
         owner.write("cluster=" + of.cluster() + "\n"
@@ -107,11 +109,11 @@ final class LogFolder {
     }
 
     /**
-     * Opens the log that is there, or makes one.
+     * Opens or creates the log.
      *
-     * @param group what JRaft calls the log when it reports a problem
+     * @param group the name of the log in JRaft's error messages
      * @param library where RocksDB's native library may be put while the process runs
-     * @throws IOException if one is to be there, and is not, or not whole
+     * @throws IOException if the log must exist but is missing or incomplete
      */
     DiskLogStorage open(
             String group, boolean mustBeThere, Path library, Predicate<Voters> configurations, FatalError fatal)
@@ -120,7 +122,7 @@ final class LogFolder {
         if (mustBeThere && !Files.exists(entries.resolve("CURRENT"))) {
             throw new IOException("the log in " + entries + " is missing or incomplete. " + remedy());
         }
-        // Else it would be put where a process that is killed leaves it for ever.
+        // In the default location, a killed process would leave the library file behind for ever.
         NativeLibraryLoader.getInstance().loadLibrary(library.toString());
         try {
             return DiskLogStorage.open(group, entries, configurations, fatal);
@@ -132,14 +134,14 @@ final class LogFolder {
         }
     }
 
-    /** Removes log and snapshots, if there are any; last of all the word whose they are. */
+    /** Deletes the log and the snapshots, if any. The owner file is deleted last. */
     void delete() throws IOException {
         deleteAll(entries());
         deleteAll(snapshots());
         deleteAll(folder);
     }
 
-    /** Removes a folder with all that is in it, if it is there. */
+    /** Deletes a folder recursively, if it exists. */
     static void deleteAll(Path folder) throws IOException {
         if (!Files.exists(folder)) {
             return;

@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JRaft's log, in memory: a ring of entries, with the sum of their bytes. Configurations are remembered on disk before
- * their entries are in it.
+ * JRaft's log in memory: a ring buffer of entries, with their total size. A configuration is saved to disk before its
+ * entry is appended.
  */
 final class MemoryLogStorage implements SizedLogStorage {
     private final Predicate<Voters> configurations;
@@ -21,7 +21,7 @@ final class MemoryLogStorage implements SizedLogStorage {
     private long last;
     private long bytes;
 
-    /** @param configurations remembers a configuration, and tells whether it could */
+    /** @param configurations saves a configuration, and returns whether that succeeded */
     MemoryLogStorage(Predicate<Voters> configurations) {
         this.configurations = configurations;
     }

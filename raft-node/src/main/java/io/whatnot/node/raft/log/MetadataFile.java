@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The file that a node's metadata is kept in; there is always a whole one, and a damaged one is told from it. */
+/** The file that stores a node's metadata. Writes are atomic, and reads detect corruption. */
 public final class MetadataFile {
     private static final String NAME = "raft-metadata";
 
@@ -31,9 +31,11 @@ public final class MetadataFile {
         return file.path();
     }
 
-    /** What was written last; nothing if there never was anything.
+    /**
+     * Reads the metadata; empty if it was never written.
      *
-     * @throws IOException if the file can't be read, or is damaged */
+     * @throws IOException if the file can't be read, or is damaged
+     */
     public Optional<RaftMetadata> read() throws IOException {
         if (!Files.exists(file.path())) {
             return Optional.empty();
@@ -63,7 +65,7 @@ public final class MetadataFile {
         }
     }
 
-    /** Files that software without membership has written say nothing of it: their nodes were founders. */
+    /** Files from versions without membership changes lack these keys. Their nodes were founders. */
     private Membership membership(Map<String, String> values) throws IOException {
         if (!values.containsKey("members")) {
             return new Membership(false, !file.value(values, "founders").isEmpty(), List.of());
@@ -105,9 +107,11 @@ public final class MetadataFile {
                         .collect(Collectors.joining(","));
     }
 
-    /** Replaces what was written; returns when it is on disk.
+    /**
+     * Replaces the metadata, and returns when it is on disk.
      *
-     * @throws IOException if it can't be; what was written before is then still there */
+     * @throws IOException if the write fails; the old metadata then remains
+     */
     public void write(RaftMetadata metadata) throws IOException {
         file.write("cluster=" + metadata.cluster() + "\n"
                 + "node=" + metadata.node() + "\n"

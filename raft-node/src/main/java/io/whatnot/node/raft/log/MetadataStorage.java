@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's metadata as JRaft wants to keep it: on disk and synced before a call returns. A write that fails stops the
- * node: what it would say next might not be true after a restart.
+ * Stores a node's metadata for JRaft. Each change is synced to disk before the call returns. A failed write stops the
+ * node, because its next messages might no longer be true after a restart.
  */
 public final class MetadataStorage implements RaftMetaStorage {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataStorage.class);
@@ -34,12 +34,12 @@ public final class MetadataStorage implements RaftMetaStorage {
     @Override
     public void shutdown() {}
 
-    /** What is on disk; never waits for a write. */
+    /** Returns the metadata that is on disk. Never waits for a write. */
     public RaftMetadata metadata() {
         return metadata;
     }
 
-    /** Whether the change is on disk. */
+    /** Applies a change, and returns whether it is on disk. */
     public synchronized boolean change(UnaryOperator<RaftMetadata> change) {
         RaftMetadata changed = change.apply(metadata);
         if (changed.equals(metadata)) {
@@ -66,7 +66,7 @@ public final class MetadataStorage implements RaftMetaStorage {
                 : old);
     }
 
-    /** The same for a node that wants to remember whether it ever was among the voters. */
+    /** Saves a configuration if it is the latest, and records whether {@code self} has ever been a voter. */
     public boolean noteConfiguration(RaftMetadata.Voters configuration, String self) {
         return change(old -> {
             RaftMetadata counted = configuration.voters().contains(self) ? old.counting() : old;

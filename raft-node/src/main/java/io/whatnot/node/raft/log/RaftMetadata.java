@@ -8,20 +8,20 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What a node knows on disk: the little that Raft needs to be safe over a restart that loses all memory, and whose it is.
+ * A node's durable metadata: its identity, and the minimum that keeps Raft safe if a restart loses all other state.
  *
  * @param cluster the cluster it belongs to
  * @param node the node's name
- * @param incarnation how often the node has started with this metadata, the present time counted
- * @param nonce drawn when the metadata was made: tells this disk from any other that had its place
- * @param founders by Raft endpoint, the nonces with which the cluster was founded; empty as long as it is not
- * @param voter whether it has been a voter: one that has, and comes back without its log, does not vote as if it had it
+ * @param incarnation how many times the node has started with this metadata, including the current start
+ * @param nonce a random number chosen when the metadata was created; distinguishes this disk from a replacement
+ * @param founders the nonces of the founders, by Raft endpoint; empty before the bootstrap
+ * @param voter whether the node has been a voter; if so, its votes are conditional after a restart without its log
  * @param term the latest term it has seen
- * @param votedFor whom it voted for in that term; empty for nobody
+ * @param votedFor the candidate it voted for in that term; empty if none
  * @param configuration the configuration it last knew
  * @param epoch the latest epoch it has seen
- * @param longestTtlMillis no session or lease of which it knows had a longer ttl
- * @param membership what it knows of its own membership, and where others are reached
+ * @param longestTtlMillis an upper bound on the ttl of all sessions and leases that the node has seen
+ * @param membership the node's membership history, and the endpoints of other members
  */
 public record RaftMetadata(
         String cluster,
@@ -41,13 +41,13 @@ public record RaftMetadata(
     }
 
     /**
-     * A configuration.
+     * A Raft configuration.
      *
-     * @param term the term of its entry in the log; 0 of the founding one
+     * @param term the term of its log entry; 0 for the bootstrap configuration
      * @param index the index of its entry
      * @param voters the voters, as Raft endpoints
-     * @param old the voters it takes the place of, while both have a say; else none
-     * @param learners who has everything and no say
+     * @param old the previous voters during joint consensus; otherwise empty
+     * @param learners the members that replicate the log but do not vote
      */
     public record Voters(long term, long index, List<String> voters, List<String> old, List<String> learners) {
         static final Voters NONE = new Voters(0, 0, List.of(), List.of());
@@ -58,12 +58,12 @@ public record RaftMetadata(
             learners = learners.stream().sorted().toList();
         }
 
-        /** Without learners. */
+        /** Creates a configuration without learners. */
         public Voters(long term, long index, List<String> voters, List<String> old) {
             this(term, index, voters, old, List.of());
         }
 
-        /** Everybody, with a say or without. */
+        /** Returns all voters and learners. */
         public List<String> members() {
             return Stream.concat(all().stream(), learners.stream())
                     .distinct()
@@ -71,7 +71,7 @@ public record RaftMetadata(
                     .toList();
         }
 
-        /** Everybody who has a say. */
+        /** Returns all voters, both new and old. */
         public List<String> all() {
             TreeMap<String, Boolean> all = new TreeMap<>();
             voters.forEach(voter -> all.put(voter, true));
@@ -79,18 +79,18 @@ public record RaftMetadata(
             return List.copyOf(all.keySet());
         }
 
-        /** Whether its entry is not before that of another. */
+        /** Whether this configuration's entry is at or after the given term and index. */
         public boolean isAtLeast(long otherTerm, long otherIndex) {
             return term != otherTerm ? term > otherTerm : index >= otherIndex;
         }
     }
 
     /**
-     * What a node knows of its own membership, and where the others are reached that its settings don't name.
+     * A node's membership history, and the endpoints of members that its settings do not list.
      *
-     * @param joined whether it came to a cluster that was there, instead of founding it
+     * @param joined whether the node joined an existing cluster instead of bootstrapping it
      * @param counted whether it has been among the voters of a configuration
-     * @param known members, present or former, by what they said of themselves
+     * @param known current and former members, with the names and endpoints that they reported
      */
     public record Membership(boolean joined, boolean counted, List<RaftMember> known) {
         static final Membership NONE = new Membership(false, false, List.of());
@@ -102,7 +102,7 @@ public record RaftMetadata(
         }
     }
 
-    /** Of a node that never was anything. */
+    /** Returns the metadata of a new node. */
     public static RaftMetadata blank(String cluster, String node, long nonce) {
         return new RaftMetadata(cluster, node, 0, nonce, Map.of(), false, 0, "", Voters.NONE, 0, 0, Membership.NONE);
     }
@@ -123,7 +123,7 @@ public record RaftMetadata(
                 membership);
     }
 
-    /** It founds a cluster, with these: from now on it is a voter. */
+    /** Records that the node bootstraps a cluster with these founders, which makes it a voter. */
     public RaftMetadata founding(Map<String, Long> founders) {
         Membership counted = new Membership(false, true, membership.known);
         Voters founding = new Voters(0, 0, List.copyOf(founders.keySet()), List.of());
@@ -174,7 +174,7 @@ public record RaftMetadata(
                 membership);
     }
 
-    /** Of those that are larger than what is known. */
+    /** Raises the epoch and the longest ttl to the given values. Never lowers them. */
     public RaftMetadata withAtLeast(long epoch, long longestTtlMillis) {
         return new RaftMetadata(
                 cluster,
@@ -207,12 +207,12 @@ public record RaftMetadata(
                 membership);
     }
 
-    /** It comes to a cluster that is there. */
+    /** Records that the node joins an existing cluster. */
     public RaftMetadata joining() {
         return withMembership(new Membership(true, membership.counted, membership.known));
     }
 
-    /** It is among the voters of a configuration. */
+    /** Records that the node is a voter in a configuration. */
     RaftMetadata counting() {
         return withMembership(new Membership(membership.joined, true, membership.known));
     }

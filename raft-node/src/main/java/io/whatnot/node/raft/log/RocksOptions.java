@@ -8,8 +8,8 @@ import org.rocksdb.InfoLogLevel;
 import org.rocksdb.WALRecoveryMode;
 
 /**
- * How RocksDB keeps logs, for the whole process, as JRaft wants it told. Of what was written last a record may be cut short
- * by a crash, and then was not acknowledged; any other damage is to be told and not to be left out.
+ * The RocksDB options for logs, which JRaft takes for the whole process. A crash may truncate the last record, which
+ * was then never acknowledged. Any other corruption must be reported, not skipped.
  */
 final class RocksOptions {
     private static final long MIB = 1 << 20;
@@ -29,7 +29,7 @@ final class RocksOptions {
         StorageOptionsFactory.registerRocksDBColumnFamilyOptions(RocksDBLogStorage.class, families);
     }
 
-    /** Once, before the first log is opened; RocksDB's library must have been loaded. */
+    /** Registers the options once. Call it after loading RocksDB's library and before opening the first log. */
     static RocksOptions register() {
         return REGISTERED;
     }

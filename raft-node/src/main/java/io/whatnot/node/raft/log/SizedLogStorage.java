@@ -8,9 +8,9 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** JRaft's log wherever it is kept, with the sum of what its entries take: snapshots and refusals go by that. */
+/** A JRaft log that tracks the total size of its entries. The size triggers snapshots and the refusal of requests. */
 public interface SizedLogStorage extends LogStorage {
-    /** What an entry takes beside its bytes, about. */
+    /** The approximate overhead of an entry, in addition to its data. */
     int ENTRY_BYTES = 150;
 
     /** About how many bytes the entries take. */
@@ -21,7 +21,7 @@ public interface SizedLogStorage extends LogStorage {
         return ENTRY_BYTES + (entry.getData() == null ? 0 : entry.getData().capacity());
     }
 
-    /** The configuration that an entry of that type is. */
+    /** Returns the configuration that a configuration entry contains. */
     static Voters voters(LogEntry entry) {
         return new Voters(
                 entry.getId().getTerm(),

@@ -18,14 +18,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The files of a snapshot: the state's image, and where in the log it belongs. JRaft has the latter in a file of its own,
- * which has no checksum; a snapshot where the two differ is refused like one whose image is damaged.
+ * The files of a snapshot: the state image and its position in the log. JRaft also stores the position, in a file
+ * without a checksum. If the two positions differ, the snapshot is refused as damaged.
  */
 public final class SnapshotFiles {
     private static final String IMAGE = "image";
     private static final String POSITION = "position";
 
-    /** What {@link #write} writes. */
+    /** The names of the files that {@link #write} creates. */
     public static final List<String> NAMES = List.of(IMAGE, POSITION);
 
     private SnapshotFiles() {}
@@ -33,7 +33,7 @@ public final class SnapshotFiles {
     /**
      * Writes a snapshot of the state into a folder.
      *
-     * @param sync whether it is to be on disk when this returns
+     * @param sync whether to sync the snapshot to disk before returning
      */
     public static void write(State state, SnapshotMeta meta, Path folder, boolean sync) throws IOException {
         Path image = folder.resolve(IMAGE);
@@ -46,11 +46,14 @@ public final class SnapshotFiles {
         position(folder).write(text(meta));
     }
 
-    /** The state that a snapshot has.
+    /**
+     * Reads the state from a snapshot.
      *
-     * @param names what JRaft says are its files; one that an older version made has no position
-     * @throws IOException if anything of it is missing or damaged
-     * @throws io.whatnot.core.state.UnsupportedLevelException if it is of a feature level that this software doesn't know */
+     * @param names the files that JRaft lists; a snapshot from an older version has no position file
+     * @throws IOException if a file is missing or damaged
+     * @throws io.whatnot.core.state.UnsupportedLevelException if it is of a feature level that this software doesn't
+     *     know
+     */
     public static State read(SnapshotMeta meta, Path folder, Collection<String> names, int levelMax)
             throws IOException {
         if (!names.contains(IMAGE) || !NAMES.containsAll(names)) {

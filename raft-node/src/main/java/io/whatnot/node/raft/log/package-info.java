@@ -1,8 +1,8 @@
 /**
- * What a node remembers: log entries in memory or on disk, snapshots, and the metadata that are always on disk. Whether a
- * restart has lost any of it is decided here.
+ * A node's storage: log entries in memory or on disk, snapshots, and metadata, which is always on disk. This package
+ * decides whether a restart has lost state.
  *
- * <p>Nothing here talks to other nodes. What a node does about a loss belongs in {@code recovery}.
+ * <p>It never contacts other nodes. The handling of lost state belongs in {@code recovery}.
  */
 @NullMarked
 package io.whatnot.node.raft.log;

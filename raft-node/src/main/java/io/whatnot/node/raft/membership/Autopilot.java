@@ -17,29 +17,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts a learner that waits, and has caught up, in the place of a voter that has not answered for a set time. The leader
- * does it, one at a time, and by the rules that an operator's changes follow: so never below a quorum, nor while another
- * voter is without its memory. The time begins anew with each leader.
+ * Replaces a voter that has not answered for a configured time with a learner that has caught up. The leader replaces
+ * one voter at a time, under the same rules as an operator's changes: never below a quorum, and never while another
+ * voter has lost state. The timeout restarts with each new leader.
  */
 public final class Autopilot {
     private static final Logger LOG = LoggerFactory.getLogger(Autopilot.class);
 
     private static final long PAUSE_MILLIS = 1_000;
-    /** A learner that is further behind than that waits on. */
+    /** A learner that lags by more than this number of entries is not promoted yet. */
     private static final long BEHIND_MAX = 1_000;
 
     /** The other nodes. */
     interface Peers {
-        /** What the node at that endpoint says of itself; fails if it does not answer. */
+        /** Requests the identity and status of the node at this endpoint. Fails if it does not answer. */
         CompletableFuture<WhoResponse> ask(String raft);
 
-        /** How people call it. */
+        /** The node's display name. */
         String nameOf(String raft);
     }
 
-    /** What carries changes of members out. */
+    /** Executes membership changes. */
     interface Changes {
-        /** Whether one is under way. */
+        /** Whether a change is in progress. */
         boolean isBusy();
 
         void change(MemberChange change, Consumer<MemberOutcome> told);
@@ -51,7 +51,7 @@ public final class Autopilot {
     private final MembershipChanges.Consensus consensus;
     private final Changes changes;
     private final Scheduler scheduler;
-    /** When each voter was last heard of, or first missed. */
+    /** When each voter last answered or, if it has not answered, was first queried. */
     private final Map<String, Long> heardNanos = new HashMap<>();
 
     /** The learners that had caught up when they answered last. */
@@ -59,7 +59,7 @@ public final class Autopilot {
 
     private volatile boolean closed;
 
-    /** @param deadMillis for how long a voter has not answered when it is replaced; 0: nobody is */
+    /** @param deadMillis how long a voter may be silent before it is replaced; 0 disables replacement */
     public Autopilot(
             long deadMillis,
             String self,
@@ -105,7 +105,7 @@ public final class Autopilot {
 
     private void listen(String raft) {
         heardNanos.putIfAbsent(raft, scheduler.nanoTime());
-        // As of the question: the log goes on, by more than BEHIND_MAX a second perhaps, until the answer is looked at.
+        // Compute the target now: until the answer is handled, the log may grow by more than BEHIND_MAX a second.
         long wanted = consensus.appliedIndex() - BEHIND_MAX;
         members.ask(raft).whenComplete((who, failure) -> heard(raft, who, wanted));
     }

@@ -28,12 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who the members are, and where they are reached. Configurations name nodes by where nodes reach them; their names, and
- * where clients reach them, stand in the settings of the founders and of those that came later, but not in everybody's.
- * What the settings don't say each node asks of the member itself, and remembers on its disk.
+ * Tracks the names and endpoints of the members. Raft configurations contain only Raft endpoints. Names and client
+ * endpoints are in the settings, but a node's settings may not list every member. The node asks each unlisted member
+ * for them, and stores the answer on disk.
  *
- * <p>A node that finds no leader asks in the same way whether it still is a member, and stops if the leader says that it
- * is none: one that was removed while it was away must not wait for ever, nor stand for election.
+ * <p>A node without a leader uses the same request to ask whether it is still a member, and stops if the leader says
+ * no. A node that was removed while it was down must not wait for ever or become a candidate.
  */
 public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers {
     private static final Logger LOG = LoggerFactory.getLogger(Members.class);
@@ -42,15 +42,15 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
     private static final long ANSWER_MILLIS = 1_000;
     private static final int TIMES = 3;
 
-    /** After so many looks in a row without a leader a node asks whether it is a member still. */
+    /** After this many consecutive checks without a leader, a node asks whether it is still a member. */
     private static final int LEADERLESS = 4;
 
-    /** So many members that the settings don't name are remembered, those first that are members now. */
+    /** The maximum number of stored members that the settings do not list. Current members have priority. */
     private static final int KNOWN_MAX = 64;
 
     private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,62}";
 
-    /** Who answers can't be who it says it is. */
+    /** The node that answered reported an invalid or conflicting identity. */
     static final class NotWho extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -59,24 +59,24 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
         }
     }
 
-    /** What this node is, as far as it is asked about that. */
+    /** The status of this node, which other nodes can request. */
     interface Here {
-        /** Whether it leads, and serves. */
+        /** Whether this node is the leader and is serving. */
         boolean leads();
 
-        /** Whether it knows who leads, or leads. */
+        /** Whether this node knows a leader, which may be itself. */
         boolean knowsLeader();
 
-        /** Whether it has lost its memory, and not come by it again. */
+        /** Whether this node has lost its state and has not recovered it yet. */
         boolean hasLostState();
 
-        /** How far it has applied the log. */
+        /** The index of the last applied entry. */
         long appliedIndex();
 
-        /** Whether a node is a member as far as it knows, or about to be. */
+        /** Whether the given node is a member or is being added, as far as this node knows. */
         boolean counts(String raft);
 
-        /** Where clients reach the members is other than before; somebody's address has come to be known, perhaps. */
+        /** Called when the members' client endpoints change, or one becomes known. */
         void members(List<String> clients);
     }
 
@@ -87,12 +87,12 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
     private final Scheduler scheduler;
     private final FatalError fatal;
     private final Here here;
-    /** Whoever says of himself what can't be is told of in the log once. */
+    /** The identity problems that were already logged, so that each is logged once. */
     private final Set<String> strange = ConcurrentHashMap.newKeySet();
 
     private int leaderless;
     private int joinRounds;
-    /** Who has asked last who this node is: of one that joins, perhaps the only member it knows that is there still. */
+    /** The sender of the last WhoRequest. It may be the only live member that a joining node knows. */
     private volatile String asker = "";
 
     private List<String> told = List.of();
@@ -116,19 +116,19 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
         this.here = here;
     }
 
-    /** Who has asked last who this node is, which only members of a cluster do; nobody if nobody has. */
+    /** Returns the sender of the last WhoRequest, or an empty list. Only members of a cluster send this request. */
     public List<String> lastAsker() {
         return Endpoints.isOne(asker) ? List.of(asker) : List.of();
     }
 
-    /** That one belongs to the cluster that this node is to join. */
+    /** Records a member of the cluster that this node will join. */
     public void heardOf(String raft) {
         asker = raft;
     }
 
     /**
-     * A node that joins with a blank disk goes on when a member says that no voter is known by its endpoint. If there is one,
-     * it is that voter, and has lost its disk: it must not vote as if it had not.
+     * Lets a node with an empty disk join once a member confirms that no voter has the node's endpoint. If a voter has
+     * it, this node is that voter and has lost its disk, so it must not vote.
      */
     public void join(Runnable goOn) {
         if (closed) {
@@ -162,7 +162,7 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
         }
     }
 
-    /** From now on it looks after who is not known, and whether this node is a member. */
+    /** Starts periodic checks that identify unknown members and verify that this node is still a member. */
     public void begin() {
         scheduler.schedule(PAUSE_MILLIS, this::look);
     }
@@ -171,26 +171,26 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
         closed = true;
     }
 
-    // ---- who is known
+    // ---- known members
 
     private Voters configuration() {
         return metadata.metadata().configuration();
     }
 
-    /** All members but this one, by where nodes reach them; before there is a configuration those of the settings. */
+    /** Returns the Raft endpoints of the other members. Uses the settings until there is a configuration. */
     public List<String> others() {
         List<String> all = configuration().members();
         return (all.isEmpty() ? List.copyOf(settings.keySet()) : all)
                 .stream().filter(raft -> !raft.equals(self.raft())).toList();
     }
 
-    /** All members, this one too, likewise. */
+    /** Like {@link #others}, but includes this node. */
     public List<String> all() {
         List<String> all = configuration().members();
         return all.isEmpty() ? List.copyOf(settings.keySet()) : all;
     }
 
-    /** Whose endpoint that is; null if that is not known. */
+    /** Returns the member with this Raft endpoint; null if unknown. */
     public @Nullable RaftMember at(String raft) {
         RaftMember member = settings.get(raft);
         if (member != null) {
@@ -202,14 +202,14 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
                 .orElse(null);
     }
 
-    /** How people call it: by its name, or by its endpoint if that is not known. */
+    /** Returns the member's name, or its endpoint if the name is unknown. */
     @Override
     public String nameOf(String raft) {
         RaftMember member = at(raft);
         return member == null ? raft : member.name();
     }
 
-    /** Where nodes reach whom people call so; null if there is, and was, no such member as far as is known. */
+    /** Resolves a name or endpoint to a Raft endpoint; null if no known current or former member matches. */
     @Nullable
     String find(String nameOrRaft) {
         if (all().contains(nameOrRaft)) {
@@ -227,7 +227,7 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
         return former;
     }
 
-    /** All that are known, be they members now or not. */
+    /** All known nodes, including nodes that are not members now. */
     List<RaftMember> everybody() {
         List<RaftMember> all = new ArrayList<>(settings.values());
         metadata.metadata().membership().known().stream()
@@ -236,9 +236,9 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
         return all;
     }
 
-    // ---- asking
+    // ---- sending requests
 
-    /** What the node at that endpoint says of itself; fails if it does not answer, or can't be who it says. */
+    /** Requests a node's identity and status. Fails if the node does not answer or reports an invalid identity. */
     @Override
     public CompletableFuture<WhoResponse> ask(String raft) {
         CompletableFuture<WhoResponse> asked = new CompletableFuture<>();
@@ -246,7 +246,7 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
         return asked;
     }
 
-    /** A node that has just come back may be out of reach once more, until the way to it is tried anew. */
+    /** Retries, because a node that has just restarted may be unreachable until the channel reconnects. */
     private void ask(String raft, int time, CompletableFuture<WhoResponse> asked) {
         WhoRequest request = WhoRequest.newBuilder().setNode(self.raft()).build();
         try {
@@ -285,7 +285,7 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
         }
     }
 
-    /** Why that can't be who it says it is; null if it can. */
+    /** The reason why the reported identity is invalid; null if it is valid. */
     private @Nullable String wrong(String raft, WhoResponse who) {
         if (!who.getRaft().equals(raft)) {
             return "the node at " + raft + " says that its endpoint for nodes is \"" + who.getRaft() + "\"";
@@ -311,7 +311,7 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
         return null;
     }
 
-    /** It said so itself, and is remembered. */
+    /** Stores the name and endpoints that a member has reported. */
     void learn(WhoResponse who) {
         if (settings.containsKey(who.getRaft())) {
             return;
@@ -341,7 +341,7 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
         return now;
     }
 
-    // ---- looking
+    // ---- periodic checks
 
     private void look() {
         if (closed) {
@@ -389,14 +389,14 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
         }
     }
 
-    /** What a node is told that is no member any more. */
+    /** Returns the error message for a node that was removed from the cluster. */
     public static String removed(String name) {
         return name
                 + " was removed from the cluster. To use this machine again, add a new node: start it with"
                 + " --join, a new name, an empty data folder and another endpoint for nodes";
     }
 
-    // ---- the node that is asked
+    // ---- handling requests
 
     @Override
     public String interest() {

@@ -24,10 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the leader does to change who the members are: one change at a time, step by step, on a thread of its own that may
- * wait. Who is to become a voter is a learner first, until it has caught up and its disk knows the longest ttl in use, so
- * that a slow newcomer never is in the way of the others. What is so already is done, so a change that was broken off by
- * a change of leaders is simply asked for again.
+ * Executes membership changes on the leader: one at a time, step by step, on a separate thread that may block. A new
+ * voter is first a learner, until it has caught up and stored the longest ttl in use. So a slow new node never delays
+ * the other nodes. Changes are idempotent: if a leader change interrupts one, the caller simply repeats it.
  */
 public final class MembershipChanges implements Autopilot.Changes {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipChanges.class);
@@ -41,7 +40,7 @@ public final class MembershipChanges implements Autopilot.Changes {
     private static final long POLL_MILLIS = 50;
     private static final long KNOWN_MILLIS = 2;
 
-    /** The consensus of this node, which leads. */
+    /** The Raft state and operations of this node as leader. */
     interface Consensus {
         /** Whether this node leads. */
         boolean leads();
@@ -51,14 +50,14 @@ public final class MembershipChanges implements Autopilot.Changes {
 
         List<String> learners();
 
-        /** Who leads, as far as is known. */
+        /** The leader's Raft endpoint; null if unknown. */
         @Nullable
         String leader();
 
         /** How far this node has applied the log. */
         long appliedIndex();
 
-        /** The longest ttl in use, as far as this node's disk knows. */
+        /** The longest ttl in use, according to this node's metadata. */
         long longestTtlMillis();
 
         void addLearner(String raft, Closure done);
@@ -72,7 +71,7 @@ public final class MembershipChanges implements Autopilot.Changes {
         Status transfer(String raft);
     }
 
-    /** It was not done; why. */
+    /** A change did not complete. The message gives the reason. */
     private static final class NotDone extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -115,7 +114,7 @@ public final class MembershipChanges implements Autopilot.Changes {
         thread.shutdownNow();
     }
 
-    /** Whether a node is about to become a member, or another kind of member. */
+    /** Whether the given node is being added or promoted. */
     public boolean concerns(String raft) {
         return raft.equals(concerned);
     }
@@ -125,7 +124,7 @@ public final class MembershipChanges implements Autopilot.Changes {
         return underWay != null;
     }
 
-    /** Carries a change out, unless another is under way; who asks for the one that is, waits with who asked first. */
+    /** Starts a change, unless another is in progress. A duplicate request waits for the running change's outcome. */
     @Override
     public void change(MemberChange change, Consumer<MemberOutcome> told) {
         UnderWay now;
@@ -182,7 +181,7 @@ public final class MembershipChanges implements Autopilot.Changes {
         }
     }
 
-    /** Where nodes reach whom people call so. */
+    /** Resolves a name or endpoint to a Raft endpoint. */
     private String member(String nameOrRaft) throws NotDone {
         boolean isEndpoint = Endpoints.isOne(nameOrRaft);
         String named = isEndpoint ? Endpoints.checked(nameOrRaft) : nameOrRaft;
@@ -198,7 +197,7 @@ public final class MembershipChanges implements Autopilot.Changes {
                 + ". For a new node, give its endpoint for other nodes, host:port");
     }
 
-    // ---- in
+    // ---- adding
 
     private void add(String nameOrRaft, boolean asVoter) throws NotDone, InterruptedException {
         String raft = member(nameOrRaft);
@@ -214,7 +213,7 @@ public final class MembershipChanges implements Autopilot.Changes {
         }
     }
 
-    /** It becomes a learner, if it is none. */
+    /** Adds the node as a learner, unless it already is one. */
     private void admit(String raft) throws NotDone, InterruptedException {
         if (consensus.learners().contains(raft)) {
             return;
@@ -229,7 +228,7 @@ public final class MembershipChanges implements Autopilot.Changes {
         addLearner("to add " + who.getName() + " as a learner", raft);
     }
 
-    /** Who is there, if it may become a member. */
+    /** Requests the node's identity, and checks that the node may become a member. */
     private WhoResponse newcomer(String raft) throws NotDone, InterruptedException {
         WhoResponse who;
         try {
@@ -277,7 +276,7 @@ public final class MembershipChanges implements Autopilot.Changes {
         concerned = raft;
         awaitCaughtUp(raft, name);
         allow(MembershipRules.addition(views()));
-        // A learner's replication does not count for commitment: JRaft has to begin anew with it as a voter.
+        // A learner's replication does not count for commits, so JRaft must restart replication to it as a voter.
         removeLearner("to remove " + name + " as a learner", raft);
         try {
             step(
@@ -292,7 +291,7 @@ public final class MembershipChanges implements Autopilot.Changes {
         }
     }
 
-    /** Until it has what was committed when this began, and its disk knows the longest ttl. */
+    /** Waits until the node has all entries committed before this call, and has stored the longest ttl. */
     private void awaitCaughtUp(String raft, String name) throws NotDone, InterruptedException {
         long wanted = consensus.appliedIndex();
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CATCH_UP_MILLIS);
@@ -320,7 +319,7 @@ public final class MembershipChanges implements Autopilot.Changes {
         }
     }
 
-    // ---- out
+    // ---- removing
 
     private void remove(String raft) throws NotDone, InterruptedException {
         String name = members.nameOf(raft);
@@ -339,7 +338,7 @@ public final class MembershipChanges implements Autopilot.Changes {
         }
     }
 
-    /** A dead one goes before the new one has a say, one that lives goes after: at no time is there less of a quorum. */
+    /** Removes a dead voter before promoting the new one, and a live voter after, so the quorum is never weakened. */
     private void replace(String old, String nameOrRaft) throws NotDone, InterruptedException {
         String raft = member(nameOrRaft);
         if (raft.equals(old)) {
@@ -392,7 +391,7 @@ public final class MembershipChanges implements Autopilot.Changes {
         }
     }
 
-    // ---- what all of them need
+    // ---- helpers
 
     private void requireLeading() throws NotDone {
         if (!consensus.leads()) {
@@ -406,7 +405,7 @@ public final class MembershipChanges implements Autopilot.Changes {
         }
     }
 
-    /** How the voters are now. */
+    /** The current health of all voters. */
     private List<MembershipRules.Voter> views() {
         List<CompletableFuture<MembershipRules.Voter>> asked =
                 consensus.voters().stream().map(this::view).toList();
@@ -417,7 +416,7 @@ public final class MembershipChanges implements Autopilot.Changes {
         return views;
     }
 
-    /** How a voter is; always comes, soon. */
+    /** The health of a voter. The future always completes soon, and never fails. */
     private CompletableFuture<MembershipRules.Voter> view(String raft) {
         String name = members.nameOf(raft);
         if (raft.equals(self)) {
@@ -443,10 +442,10 @@ public final class MembershipChanges implements Autopilot.Changes {
     }
 
     /**
-     * Changes the configuration once, and waits until that is committed and this node knows it. The others may commit it before it is on this
-     * node's own disk, and the next step goes by what is there.
+     * Makes one configuration change, and waits until it is committed and stored on this node. The other nodes may
+     * commit it before it reaches this node's disk, and the next step uses the stored configuration.
      *
-     * @param isKnown whether this node knows
+     * @param isKnown whether this node has stored the change
      */
     private void step(String what, Consumer<Closure> begin, BooleanSupplier isKnown)
             throws NotDone, InterruptedException {

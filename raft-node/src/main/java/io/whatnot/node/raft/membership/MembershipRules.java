@@ -6,21 +6,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When the voters may be changed: one at a time, not while another than the one concerned has lost its memory, and never so
- * that the voters afterwards would have no quorum of such as answer and remember. A voter that does not answer counts as
- * one that has lost its memory, which it will have when it comes back; but of several such one after the other may be
- * removed, for otherwise nobody could ever be.
+ * The rules for changing voters. Voters change one at a time, and not while any other voter has lost state. After a
+ * change, a quorum of the voters must be reachable and have their state. An unreachable voter counts as having lost its
+ * state, as it will have when it returns. But several unreachable voters may be removed one by one; otherwise none of
+ * them could ever be removed.
  */
 final class MembershipRules {
     private MembershipRules() {}
 
     /**
-     * How a voter is.
+     * The health of a voter.
      *
-     * @param raft where nodes reach it
-     * @param name how people call it
-     * @param answers whether it answers, and is who it should be
-     * @param amnesiac whether it says that it has lost its memory
+     * @param raft its Raft endpoint
+     * @param name its display name
+     * @param answers whether it answers with the expected identity
+     * @param amnesiac whether it reports lost state
      */
     record Voter(String raft, String name, boolean answers, boolean amnesiac) {
         boolean isWell() {
@@ -28,12 +28,12 @@ final class MembershipRules {
         }
     }
 
-    /** Whether a node belongs to a cluster of other voters than these: two clusters of one name have met. */
+    /** Whether the node's cluster shares no voter with this one, which means that two clusters have the same name. */
     static boolean isOfAnotherCluster(WhoResponse who, List<String> voters) {
         return who.getVotersCount() > 0 && Collections.disjoint(who.getVotersList(), voters);
     }
 
-    /** Why a node may not become a voter besides these; null if it may. It itself is well: that was looked after. */
+    /** The reason why a voter can't be added; null if it can. The caller has checked the new node's health. */
     static @Nullable String addition(List<Voter> voters) {
         for (Voter voter : voters) {
             if (!voter.isWell()) {
@@ -43,7 +43,7 @@ final class MembershipRules {
         return null;
     }
 
-    /** Why one of these may not be removed; null if it may. */
+    /** The reason why the given voter can't be removed; null if it can. */
     static @Nullable String removal(List<Voter> voters, String raft) {
         boolean answers =
                 voters.stream().filter(voter -> voter.raft.equals(raft)).allMatch(Voter::answers);

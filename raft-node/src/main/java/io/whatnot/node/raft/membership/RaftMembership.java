@@ -12,21 +12,21 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** What membership is to this node's JRaft, and what this node is to the other members. */
+/** Passes membership changes to JRaft, and provides this node's status for the other members. */
 public final class RaftMembership implements Members.Here, MembershipChanges.Consensus {
-    /** The log of this node, as far as membership needs it. */
+    /** The view of this node's log that the membership code uses. */
     public interface Log {
-        /** JRaft; null while this node takes no part. */
+        /** Returns the JRaft node; null while it is not running. */
         @Nullable
         Node node();
 
-        /** Whether it may, should it lead, speak for the cluster. */
+        /** Whether this node, if it is the leader, may answer for the cluster. */
         boolean serves();
 
-        /** How far it has applied the log. */
+        /** Returns the index of the last applied entry. */
         long appliedIndex();
 
-        /** Where clients reach the members is other than before. */
+        /** Called when the members' client endpoints change. */
         void members(List<String> clients);
     }
 
@@ -43,12 +43,12 @@ public final class RaftMembership implements Members.Here, MembershipChanges.Con
         this.log = log;
     }
 
-    /** Those that are about to become members count as such. */
+    /** Makes nodes that {@code changes} is adding count as members. */
     public void count(MembershipChanges changes) {
         this.changes = changes;
     }
 
-    // ---- what this node is
+    // ---- this node's status
 
     @Override
     public boolean leads() {
@@ -82,7 +82,7 @@ public final class RaftMembership implements Members.Here, MembershipChanges.Con
         log.members(clients);
     }
 
-    // ---- what JRaft does
+    // ---- JRaft operations
 
     @Override
     public @Nullable String leader() {
@@ -141,7 +141,7 @@ public final class RaftMembership implements Members.Here, MembershipChanges.Con
         try {
             how.accept(running, done);
         } catch (IllegalArgumentException | IllegalStateException e) {
-            // JRaft's way to say that the configuration is another than it was a moment ago.
+            // JRaft throws these if the configuration has just changed.
             done.run(new Status(RaftError.EBUSY, "%s", e.getMessage()));
         }
     }

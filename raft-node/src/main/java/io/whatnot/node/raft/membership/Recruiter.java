@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes in the nodes that gossip finds: as learners, and as voters as long as there are fewer than there are to be. Lets go of learners that
- * have not answered for a set time. The leader does it, one at a time, and by the rules that an operator's changes follow. Gossip only says
- * who might come: nobody is removed because of it.
+ * Adds the nodes that gossip discovers: as voters until there are enough, then as learners. Removes learners that have
+ * not answered for a configured time. The leader makes one change at a time, under the same rules as an operator's
+ * changes. Gossip only suggests new members; gossip alone never causes a removal.
  */
 public final class Recruiter {
     private static final Logger LOG = LoggerFactory.getLogger(Recruiter.class);
@@ -33,18 +33,18 @@ public final class Recruiter {
     private final MembershipChanges.Consensus consensus;
     private final Autopilot.Changes changes;
     private final Scheduler scheduler;
-    /** Whom it could not take in, and when it tries again. */
+    /** The retry time of each node that could not be added. */
     private final Map<String, Long> againNanos = new HashMap<>();
 
-    /** The learners that gossip misses, and when they were last heard of, or first missed. */
+    /** For each learner that gossip no longer lists: when it last answered, or first went missing. */
     private final Map<String, Long> heardNanos = new HashMap<>();
 
     private volatile boolean closed;
 
     /**
-     * @param voters how many there are to be
-     * @param deadMillis for how long a learner has not answered when it is removed
-     * @param found whom gossip finds, by where nodes reach them
+     * @param voters the target number of voters
+     * @param deadMillis how long a learner may be silent before it is removed
+     * @param found supplies the Raft endpoints that gossip has discovered
      */
     public Recruiter(
             int voters,

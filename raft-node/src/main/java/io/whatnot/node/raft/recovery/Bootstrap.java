@@ -22,10 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a new cluster, exactly once. Each node draws a random number when its data folder is created. A founder that knows the
- * numbers of all others, none of which belongs to a cluster yet, writes the list of founders to its disk. The others find
- * their own number in that list and adopt it. A founder whose number is another than in the list has lost its disk:
- * it must not vote, because it has forgotten what it promised.
+ * Bootstraps a new cluster, exactly once. Each node chooses a random nonce when its data folder is created. A founder
+ * writes the list of founders to disk once it knows all their nonces and none of them belongs to a cluster. The other
+ * founders find their own nonce in that list and adopt the list. A founder whose nonce differs from the list has lost
+ * its disk. It must not vote, because it has forgotten its earlier promises.
  */
 public final class Bootstrap implements RpcProcessor<FoundingRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
@@ -70,7 +70,7 @@ public final class Bootstrap implements RpcProcessor<FoundingRequest> {
     /**
      * Asks the others until the cluster exists, then runs {@code founded}; at once if it exists already.
      *
-     * @param joining called instead if this node is to join a cluster that is there, with where nodes reach one that belongs to it
+     * @param joining called instead if this node must join an existing cluster; receives a member's Raft endpoint
      */
     public synchronized void begin(Runnable founded, Consumer<String> joining) {
         this.founded = founded;
@@ -124,7 +124,7 @@ public final class Bootstrap implements RpcProcessor<FoundingRequest> {
                     PeerIds.of(other).getEndpoint(),
                     request,
                     new InvokeContext(),
-                    // It may write to the disk, for which the event loop must not wait.
+                    // The handler may write to disk, which must not block the event loop.
                     (response, failure) -> scheduler.schedule(0, () -> answered(other, response, failure)),
                     ANSWER_MILLIS);
         } catch (RemotingException e) {
@@ -167,7 +167,7 @@ public final class Bootstrap implements RpcProcessor<FoundingRequest> {
                 + " all nodes and start all of them with --fresh");
     }
 
-    // ---- the node that is asked
+    // ---- handling requests
 
     @Override
     public String interest() {

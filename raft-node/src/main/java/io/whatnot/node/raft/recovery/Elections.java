@@ -24,25 +24,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Elections among voters of which some have lost their memory. JRaft counts grants and knows no conditions, so this stands
- * between it and the others: votes granted by who remembers are handed to it at once; the conditional ones, and, for a
- * candidate that has lost its own memory, all, are held back until every voter of the configuration has granted its vote
- * in that very term. Then nobody is left who could have voted for a better one, and they are handed over together; whoever
- * leads by that begins a new epoch, for what was committed may be gone.
+ * Handles elections in which some voters have lost their state. JRaft has no conditional votes, so this class
+ * intercepts the vote responses. A vote from a voter that has its state goes to JRaft immediately. Conditional votes
+ * are held back, and so are all votes if the candidate has lost its own state. They are released together once every
+ * voter of the configuration has granted its vote in the same term. Then no voter can have voted for a better
+ * candidate. A leader elected in this way begins a new epoch, because committed entries may be lost.
  *
- * <p>The rules are explored exhaustively in the model that docs/amnesia.md tells of.
+ * <p>The model described in docs/amnesia.md checks these rules exhaustively.
  */
 public final class Elections implements VoteInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(Elections.class);
 
-    /** The field of a vote's response that has its {@link VoteTerms}; JRaft does not know it and keeps it. */
+    /** The field of a vote response that carries {@link VoteTerms}. JRaft preserves it as an unknown field. */
     private static final int TERMS_FIELD = 1000;
 
     /**
      * An election that was won only because all voters granted their votes.
      *
      * @param term its term
-     * @param longestTtlMillis the longest ttl that any voter's disk knows
+     * @param longestTtlMillis the longest ttl that any voter has stored
      */
     public record Unanimous(long term, long longestTtlMillis) {}
 
@@ -60,12 +60,12 @@ public final class Elections implements VoteInterceptor {
 
     // ---- the voter
 
-    /** Whether this node knows a configuration; one that joins has none at first, and is not asked for its vote by it. */
+    /** Whether this node knows a configuration. A joining node has none at first, and does not vote until then. */
     public boolean knowsVoters() {
         return !metadata.metadata().configuration().voters().isEmpty();
     }
 
-    /** A granted vote, with what the candidate has to know of this voter. */
+    /** Adds this voter's {@link VoteTerms} to a granted vote. */
     public RequestVoteResponse grant(RequestVoteResponse granted, boolean conditional) {
         RaftMetadata known = metadata.metadata();
         ByteString terms = VoteTerms.newBuilder()
@@ -121,11 +121,11 @@ public final class Elections implements VoteInterceptor {
     }
 
     /**
-     * This node asks a voter for its vote.
+     * Called before this node asks a voter for its vote.
      *
-     * @param answer whom JRaft wants to be told
-     * @return whom to tell instead
-     * @throws RemotingException if the candidature can't be made sure of on disk; the vote must not be asked for then
+     * @param answer JRaft's response handler
+     * @return the handler to use instead
+     * @throws RemotingException if the candidacy can't be written to disk; the vote must not be requested then
      */
     @Override
     public RaftStream.ResponseHandler standing(String voter, long term, RaftStream.ResponseHandler answer)
@@ -188,7 +188,7 @@ public final class Elections implements VoteInterceptor {
         now.forEach(Runnable::run);
     }
 
-    /** Whether every voter has granted its vote, and not enough of them without condition to win by those alone. */
+    /** Whether every voter has granted its vote, and the unconditional votes alone are not enough to win. */
     private boolean isUnanimous(Round in) {
         Set<String> granted = new HashSet<>(in.granted.keySet());
         granted.add(self);
@@ -198,7 +198,7 @@ public final class Elections implements VoteInterceptor {
         for (Map.Entry<String, VoteTerms> vote : in.granted.entrySet()) {
             VoteTerms terms = vote.getValue();
             boolean newer = !in.configuration.isAtLeast(terms.getConfigurationTerm(), terms.getConfigurationIndex());
-            // One that is newer but of the same voters leaves nobody unasked.
+            // A newer configuration with the same voters is fine: all of them were asked.
             if (terms.getConditional()
                     && newer
                     && !Set.copyOf(terms.getConfigurationList()).equals(Set.copyOf(in.configuration.all()))) {
@@ -222,22 +222,22 @@ public final class Elections implements VoteInterceptor {
         return voters.isEmpty() || unconditional > voters.size() / 2;
     }
 
-    /** How the election of a term was won, by this node: if by the votes of all, else null. */
+    /** Called when this node wins a term. Returns the election if it needed the votes of all voters, else null. */
     public synchronized @Nullable Unanimous won(long term) {
         if (lostState.isLost() && (unanimous == null || unanimous.term != term)) {
-            // A single voter asks nobody. Any other without memory leads by the votes of all alone.
+            // A sole voter requests no votes. Any other node with lost state can win only unanimously.
             unanimous = new Unanimous(term, metadata.metadata().longestTtlMillis());
         }
         Unanimous last = unanimous;
         return last != null && last.term == term ? last : null;
     }
 
-    /** Whether the epoch that this node was to begin by the votes of all has begun. */
+    /** Whether this is the epoch that this node had to begin after its unanimous election. */
     public synchronized boolean hasBegun(long epoch) {
         return unanimous != null && unanimous.term == epoch;
     }
 
-    /** Whether this node, should it lead in a term, does so by the votes of all. */
+    /** Whether this node, if it is the leader in this term, needed a unanimous election. */
     public synchronized boolean wouldLeadByAll(long term) {
         Unanimous last = unanimous;
         return lostState.isLost() || (last != null && last.term == term);

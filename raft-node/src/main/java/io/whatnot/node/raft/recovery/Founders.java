@@ -3,27 +3,30 @@ package io.whatnot.node.raft.recovery;
 import java.util.List;
 import java.util.Set;
 
-/** With whom a node that belongs to no cluster yet may found one. */
+/** Chooses the nodes that bootstrap a new cluster together with this node. */
 public interface Founders {
-    /** Whom to ask first whether they belong to one, by where nodes reach them. */
+    /** Returns the Raft endpoints of the nodes that must first be asked whether they belong to a cluster. */
     List<String> others();
 
     /**
-     * Whom to found it with, this node too, after these others have said that they belong to none. Empty as long as this node is not to.
+     * Returns the founders, including this node, after the other nodes have reported that they belong to no cluster.
+     * Empty while this node must not bootstrap.
      *
-     * @param others what {@link #others} said
+     * @param others the result of {@link #others}
      */
     List<String> chosenFrom(List<String> others);
 
-    /** For people: what it waits for.
+    /**
+     * Describes what the bootstrap is waiting for, for a log message.
      *
-     * @param answered who has said that he belongs to none */
+     * @param answered the nodes that have reported that they belong to no cluster
+     */
     String waitingFor(List<String> others, Set<String> answered);
 
-    /** Whether to join, if there is a cluster already that this node did not found. */
+    /** Whether this node joins an existing cluster of which it is not a founder. */
     boolean joinInstead();
 
-    /** Those of the settings, all of them and nobody else. */
+    /** Uses exactly the nodes in the settings as founders. */
     static Founders fixed(String self, List<String> all) {
         return new Founders() {
             @Override

@@ -6,8 +6,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Whom gossip finds. The first seed chooses the founders, as soon as there are enough: one node alone, so that no two clusters begin where
- * the network is split. All others wait for its choice, and join if they are not in it.
+ * Chooses founders from the nodes that gossip discovers, as soon as there are enough. Only the first seed chooses, so a
+ * network partition can't create two clusters. The other nodes wait for its choice, and join if they were not chosen.
  */
 public final class GossipFounders implements Founders {
     private final String self;
@@ -16,9 +16,9 @@ public final class GossipFounders implements Founders {
     private final Supplier<List<String>> found;
 
     /**
-     * @param seeds where nodes reach the seeds; without any this node is the first itself
-     * @param voters how many found a cluster
-     * @param found all others that are known
+     * @param seeds the Raft endpoints of the seeds; if empty, this node is the first seed
+     * @param voters the number of founders
+     * @param found supplies all other known nodes
      */
     public GossipFounders(String self, List<String> seeds, int voters, Supplier<List<String>> found) {
         this.self = self;

@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a voter that lost its memory becomes a full one again, without an operator: it tells the leader, whoever that is,
- * which appends an entry that says so. When that entry has come to the node, so has everything committed before the
- * leader heard of it.
+ * Makes a voter with lost state a full voter again, without an operator. The voter notifies the current leader, which
+ * appends an entry that records the loss. Once the voter receives that entry, it has everything that was committed
+ * before the leader was notified.
  */
 public final class Rejoin implements RpcProcessor<RejoinRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(Rejoin.class);
@@ -32,19 +32,19 @@ public final class Rejoin implements RpcProcessor<RejoinRequest> {
     private static final long PAUSE_MILLIS = 200;
     private static final long ANSWER_MILLIS = 5_000;
 
-    /** What the leader does when it hears of a loss. */
+    /** The leader's operations for handling a report of lost state. */
     public interface Leading {
-        /** Where the leader is, if it is another; empty if none is known; null if it is this node. */
+        /** Returns the leader's Raft endpoint; empty if no leader is known; null if this node is the leader. */
         @Nullable
         String leaderElsewhere();
 
-        /** The latest incarnation of a voter of which the log says that it has lost its memory; 0 if it says nothing. */
+        /** Returns the voter's latest incarnation for which the log records lost state; 0 if there is none. */
         long knownIncarnation(String voter);
 
-        /** Whether it is one of the members. */
+        /** Whether the given node is a member. */
         boolean isMember(String node);
 
-        /** Appends an entry that says that a voter of that incarnation has lost its memory. */
+        /** Appends an entry that records that this incarnation of the voter has lost its state. */
         void append(String voter, long incarnation);
     }
 
@@ -62,7 +62,7 @@ public final class Rejoin implements RpcProcessor<RejoinRequest> {
 
     /**
      * @param wasVoter whether this node has been among the voters
-     * @param members the others
+     * @param members supplies the other members
      */
     public Rejoin(
             Leading leading,
@@ -83,9 +83,9 @@ public final class Rejoin implements RpcProcessor<RejoinRequest> {
         this.fatal = fatal;
     }
 
-    // ---- the node that is back
+    // ---- the restarted node
 
-    /** Tells whoever leads, until the log says that it was heard. */
+    /** Notifies the current leader repeatedly, until the log records the loss. */
     public void begin() {
         scheduler.schedule(PAUSE_MILLIS, this::tell);
     }
@@ -133,7 +133,7 @@ public final class Rejoin implements RpcProcessor<RejoinRequest> {
         closed = true;
     }
 
-    // ---- the node that is told
+    // ---- handling requests
 
     @Override
     public String interest() {

@@ -74,7 +74,7 @@ public final class UnsafeRecovery implements RpcProcessor<ForceRequest> {
                 .build());
     }
 
-    /** Takes them for the voters from now on; tells why not, or nothing. */
+    /** Makes the requested nodes the only voters. Returns the reason for a failure, or an empty string. */
     private String force(ForceRequest request) {
         Set<String> remaining = Set.copyOf(request.getVotersList());
         Set<String> voters = Set.copyOf(metadata.metadata().configuration().all());
@@ -83,7 +83,7 @@ public final class UnsafeRecovery implements RpcProcessor<ForceRequest> {
             return "this node is not a member yet";
         }
         if (remaining.equals(voters)) {
-            return ""; // it was told before
+            return ""; // a repeated request
         }
         if (membership.knowsLeader()) {
             return "there is a leader; use whatnot member remove";
@@ -99,7 +99,7 @@ public final class UnsafeRecovery implements RpcProcessor<ForceRequest> {
         if (!written) {
             return "the metadata can't be written";
         }
-        // A quorum of those that are left may remember less than the dead did: nobody may lead by it, without an epoch.
+        // The remaining voters may lack entries that the dead voters had, so the next leader must begin an epoch.
         forget.run();
         Configuration configuration = new Configuration();
         remaining.forEach(voter -> configuration.addPeer(PeerIds.of(voter)));

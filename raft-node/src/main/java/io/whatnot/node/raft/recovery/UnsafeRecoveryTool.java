@@ -40,7 +40,7 @@ public final class UnsafeRecoveryTool {
     /**
      * Makes the remaining voters form a new quorum without the dead ones.
      *
-     * @param through where nodes reach one of the remaining voters
+     * @param through the Raft endpoint of one of the remaining voters
      * @param without the names of the dead voters
      * @param transport how connections between nodes are secured
      * @return the names of the remaining voters
@@ -72,7 +72,7 @@ public final class UnsafeRecoveryTool {
         Map<String, String> names = new LinkedHashMap<>(voters(first));
         for (String voter : List.copyOf(names.keySet())) {
             try {
-                // If this was said before, not all of them may have been told: they know more voters.
+                // An earlier run may not have reached every node. The nodes that it missed still know more voters.
                 voters(send(client, voter, ForceRequest.getDefaultInstance())).forEach(names::putIfAbsent);
             } catch (RemotingException e) {
                 LOG.debug("{} does not answer: {}", voter, e.getMessage());
@@ -112,7 +112,7 @@ public final class UnsafeRecoveryTool {
         return tell(client, left, names);
     }
 
-    /** Where nodes reach them, and their names. */
+    /** The names of the voters, by Raft endpoint. */
     private static Map<String, String> voters(ForceResponse answer) {
         Map<String, String> names = new LinkedHashMap<>();
         for (int i = 0; i < answer.getConfigurationCount() && i < answer.getNamesCount(); i++) {
@@ -123,7 +123,7 @@ public final class UnsafeRecoveryTool {
 
     private static List<String> tell(RaftRpcClient client, Map<String, ForceResponse> left, Map<String, String> names)
             throws IOException, InterruptedException {
-        // Newer than any configuration that they know, older than any that a leader will append.
+        // Newer than any configuration that the voters know, and older than any that a leader will append.
         long term =
                 left.values().stream().mapToLong(ForceResponse::getTerm).max().orElseThrow();
         long index = left.values().stream()

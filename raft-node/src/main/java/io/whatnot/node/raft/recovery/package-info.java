@@ -1,8 +1,8 @@
 /**
- * How a cluster comes to have a leader when nodes remember nothing: its first start, elections among voters that lost their log, their
- * return to full membership, and an operator's last resort. docs/amnesia.md has the rules.
+ * Establishes a leader when nodes have no state: bootstrap, elections among voters that lost their log, their return to
+ * full membership, and unsafe recovery. docs/amnesia.md has the rules.
  *
- * <p>Ordinary changes of members belong in {@code membership}.
+ * <p>Ordinary membership changes belong in {@code membership}.
  */
 @NullMarked
 package io.whatnot.node.raft.recovery;

@@ -11,16 +11,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells followers at once that entries are committed. JRaft tells them with the next entry or heartbeat, so after a single change the
- * watchers and readers of a follower would wait for up to 50 ms.
+ * Notifies followers immediately that entries are committed. JRaft does so only with the next entry or heartbeat, so
+ * after a single change a follower's watchers and readers would wait for up to 50 ms.
  *
- * <p>A notice is a heartbeat: an append without entries, for the last entry that the follower has acknowledged. It is sent when the leader
- * has applied that entry and sends no further ones. While entries follow each other closely they carry the news themselves, and a notice
- * for each would only cost time; then one is sent after a short pause. A notice of a leader that has been replaced harms as little as a late
- * heartbeat.
+ * <p>A notice is a heartbeat: an append without entries, for the last entry that the follower has acknowledged. The
+ * leader sends it when it has applied that entry and has sent no later one. Entries in quick succession carry the
+ * commit index themselves, so the leader then saves time and sends one notice after a short pause. A notice from a
+ * former leader is as harmless as a late heartbeat.
  */
 public final class CommitNotices {
-    /** Entries that are further apart do not expect the next one soon. */
+    /** If entries are further apart than this, the next entry is not expected soon. */
     private static final long SPARSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private static final long PAUSE_MILLIS = 2;
@@ -30,7 +30,7 @@ public final class CommitNotices {
         private long sentIndex;
         private long sentNanos;
         private boolean sparse = true;
-        /** What to tell it once the entry before is committed: the last that it has acknowledged. */
+        /** The notice to send once the last entry that the follower has acknowledged is committed. */
         private @Nullable AppendEntriesRequest notice;
 
         private Follower(Consumer<AppendEntriesRequest> send) {
@@ -48,9 +48,9 @@ public final class CommitNotices {
     }
 
     /**
-     * The leader sends entries to a follower.
+     * Called when the leader sends entries to a follower.
      *
-     * @param send sends a notice to it; never blocks
+     * @param send sends a notice to the follower; never blocks
      */
     public synchronized void appending(
             String follower, AppendEntriesRequest request, Consumer<AppendEntriesRequest> send) {
@@ -65,13 +65,13 @@ public final class CommitNotices {
         return request.getPrevLogIndex() + request.getEntriesCount();
     }
 
-    /** A follower has these entries, and all before. */
+    /** Called when a follower has acknowledged these entries and all earlier ones. */
     public void acknowledged(String follower, AppendEntriesRequest request) {
         long index = lastIndex(request);
         synchronized (this) {
             Follower by = followers.get(follower);
             if (by == null || by.sentIndex != index) {
-                return; // more is on its way
+                return; // more entries are in flight
             }
             by.notice = request.toBuilder()
                     .clearEntries()
@@ -85,7 +85,7 @@ public final class CommitNotices {
         tell(false);
     }
 
-    /** This node has applied everything up to there. */
+    /** Called when this node has applied all entries up to the index. */
     void applied(long index) {
         synchronized (this) {
             appliedIndex = index;
@@ -96,7 +96,7 @@ public final class CommitNotices {
         tell(false);
     }
 
-    /** This node no longer leads. */
+    /** Called when this node is no longer the leader. */
     synchronized void forget() {
         followers.clear();
     }

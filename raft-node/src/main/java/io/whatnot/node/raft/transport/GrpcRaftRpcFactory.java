@@ -8,12 +8,12 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.SPI;
 
 /**
- * Has JRaft talk over gRPC. JRaft finds it by itself and knows only one for the whole process; a node's own settings come
- * to its clients by way of its {@link RaftNodeOptions}.
+ * Makes JRaft use gRPC. JRaft loads one factory for the whole process, so each node passes its settings to its RPC
+ * clients through {@link RaftNodeOptions}.
  */
 @SPI(priority = 100)
 public final class GrpcRaftRpcFactory implements RaftRpcFactory {
-    /** For JRaft. */
+    /** Called by JRaft's service loader. */
     public GrpcRaftRpcFactory() {}
 
     @Override

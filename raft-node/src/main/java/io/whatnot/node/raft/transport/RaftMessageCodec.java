@@ -58,9 +58,9 @@ public final class RaftMessageCodec {
     }
 
     /**
-     * The message in an envelope.
+     * Decodes the message in an envelope.
      *
-     * @throws InvalidProtocolBufferException if it is none, or of a type that is not known
+     * @throws InvalidProtocolBufferException if the message is malformed or its type is unknown
      */
     public static Message decode(RaftMessages.Message envelope) throws InvalidProtocolBufferException {
         Parser<? extends Message> parser = PARSERS.get(envelope.getType());

@@ -6,7 +6,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.whatnot.node.raft.CommitNotices;
 import org.jspecify.annotations.Nullable;
 
-/** JRaft's options for a node, with what our transport wants to know besides. */
+/** JRaft's node options, plus the options of Whatnot's transport. */
 public final class RaftNodeOptions extends NodeOptions {
     private final String cluster;
     private final String node;
@@ -18,7 +18,7 @@ public final class RaftNodeOptions extends NodeOptions {
     /**
      * Options with JRaft's defaults.
      *
-     * @param votes what stands between JRaft and the votes of others; null where no votes are asked for
+     * @param votes intercepts the vote responses of other nodes; null if the client requests no votes
      * @param logOnDisk whether reading entries of the log may have to wait for the disk
      */
     public RaftNodeOptions(String cluster, String node, @Nullable VoteInterceptor votes, boolean logOnDisk) {
@@ -29,8 +29,9 @@ public final class RaftNodeOptions extends NodeOptions {
     }
 
     /**
-     * After so long without answers from a majority a leader steps down. JRaft would do it before the others even miss it, so that
-     * answers which are only late cost a leader. No read relies on this time: a leader asks a majority before each.
+     * Returns the time without answers from a majority after which a leader steps down. By default it would step down
+     * before its followers time out, so late answers alone would cause a leader change. Reads do not rely on this time:
+     * the leader asks a majority before each read.
      */
     @Override
     public int getLeaderLeaseTimeoutMs() {
@@ -45,12 +46,12 @@ public final class RaftNodeOptions extends NodeOptions {
         return node;
     }
 
-    /** Has followers told of commitments; see there. */
+    /** Enables commit notices to followers; see {@link CommitNotices}. */
     public void setNotices(CommitNotices notices) {
         this.notices = notices;
     }
 
-    /** What the node shows when it connects to others. Default: nothing, in plain text. */
+    /** Sets the credentials for connecting to other nodes. The default is plain text without credentials. */
     public RaftNodeOptions with(ChannelCredentials credentials) {
         this.credentials = credentials;
         return this;

@@ -33,21 +33,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's way to the Raft servers of the others: to each one stream for entries, in order, one for the parts of snapshots,
- * and, over a connection of its own, one for heartbeats and votes. Streams open when they are needed, and again when they
- * broke.
+ * The client for the Raft servers of other nodes. It has three streams to each node: for entries, in order; for
+ * snapshot chunks; and, on a separate connection, for heartbeats and votes. Streams open on demand, and reopen after a
+ * failure.
  */
 public final class RaftRpcClient implements RpcClient {
     private static final Logger LOG = LoggerFactory.getLogger(RaftRpcClient.class);
 
     private static final long NOTICE_MILLIS = 1_000;
 
-    /** One for heartbeats and votes and one for all else, to each node. */
+    /** Two channels to each node: one for heartbeats and votes, and one for all other messages. */
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
     private final Map<String, RaftStream> streams = new ConcurrentHashMap<>();
     private final SystemScheduler scheduler = new SystemScheduler("whatnot-raft-timeouts");
-    /** When the next look for requests whose time is up is due; there is one if a timer runs. */
+    /** The time of the next check for expired requests. Valid only while the timer is set. */
     private long nextSweepNanos;
 
     private Scheduler.@Nullable Timer sweep;
@@ -71,7 +71,7 @@ public final class RaftRpcClient implements RpcClient {
         scheduler.close();
     }
 
-    /** JRaft asks before it sends, and would wait for a ping where the answer is no; streams open by themselves. */
+    /** Returns true until shutdown, as streams open on demand. On false, JRaft would wait for a ping before sending. */
     @Override
     public boolean checkConnection(Endpoint endpoint) {
         return !stopped;
@@ -163,7 +163,7 @@ public final class RaftRpcClient implements RpcClient {
         };
     }
 
-    /** Whatever becomes of it: JRaft's next heartbeat says the same. */
+    /** Sends a commit notice and ignores the result: JRaft's next heartbeat carries the same information. */
     private void notice(Endpoint endpoint, AppendEntriesRequest notice) {
         try {
             invokeAsync(endpoint, notice, new InvokeContext(), (result, failure) -> {}, NOTICE_MILLIS);
@@ -173,8 +173,8 @@ public final class RaftRpcClient implements RpcClient {
     }
 
     /**
-     * Looks for requests whose time is up, at that time at the latest. One timer serves all: nearly all requests are answered long
-     * before, and a timer for each would wake a thread for each.
+     * Schedules a check for expired requests, no later than the given time. All requests share one timer: nearly all
+     * are answered long before their deadline, and separate timers would wake a thread for each request.
      */
     private synchronized void sweepAt(long nanos) {
         if (sweep != null) {
@@ -206,7 +206,7 @@ public final class RaftRpcClient implements RpcClient {
         if (message instanceof GetFileRequest) {
             return RaftStream.FILE_LANE;
         }
-        // JRaft's heartbeats are appends without data; those that ask how far a node is have empty data.
+        // JRaft's heartbeats are appends without data. Its probes for a follower's position have empty data.
         boolean isHeartbeat =
                 message instanceof AppendEntriesRequest append && append.getEntriesCount() == 0 && !append.hasData();
         return isHeartbeat || message instanceof RequestVoteRequest ? RaftStream.VOTE_LANE : RaftStream.LOG_LANE;
@@ -221,8 +221,9 @@ public final class RaftRpcClient implements RpcClient {
     }
 
     /**
-     * Gives JRaft its answer. That entries were appended it takes on the event loop, so that no other thread has to be woken: it
-     * notes how far the node is, and sends the next entries. All else may take long, as does reading entries from the disk.
+     * Passes responses to JRaft. A successful append is handled on the event loop, to avoid waking another thread:
+     * JRaft only records the follower's position and sends the next entries. Other responses may be slow to handle, and
+     * so may reading entries from disk; these cases use JRaft's executor.
      */
     private static RaftStream.ResponseHandler answering(InvokeCallback callback, boolean logOnDisk) {
         Executor executor = callback.executor();
@@ -236,13 +237,15 @@ public final class RaftRpcClient implements RpcClient {
         };
     }
 
-    /** After an unexpected exception, for want of a thread perhaps, a channel refuses all calls for ever. */
+    /**
+     * Drops a broken channel. After an unexpected exception, such as a lack of threads, it refuses all calls for ever.
+     */
     private void replaceIfBroken(String connection) {
         ManagedChannel channel = channels.get(connection);
         if (channel != null
                 && channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE
                 && channels.remove(connection, channel)) {
-            // Not here: it tells its other streams, and they may come back to the map of streams.
+            // Shut down later: the channel notifies its other streams, which may re-enter the map of streams.
             scheduler.schedule(0, channel::shutdownNow);
         }
     }

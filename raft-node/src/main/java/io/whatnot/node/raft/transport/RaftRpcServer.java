@@ -39,38 +39,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's end of the streams of the others. Requests of a stream are handed to JRaft's processors in their order: entries on
- * the event loop that has read them, so that no other thread has to be woken; all else on threads that may wait. When a
- * node opens a stream anew, its old one is ended first: JRaft keeps the order of appends by connection, and must not have
- * it confused by the end of one that is history.
+ * The server for streams from other nodes. It passes each stream's requests to JRaft's processors in order. Entries are
+ * handled on the event loop that read them, to avoid waking another thread. Other requests run on threads that may
+ * block. When a node reopens a stream, the old stream is closed first: JRaft orders appends per connection, and a late
+ * close of the old stream must not disturb that order.
  */
 public final class RaftRpcServer implements RpcServer {
     private static final Logger LOG = LoggerFactory.getLogger(RaftRpcServer.class);
 
     private static final long CLOSE_MILLIS = 500;
 
-    /** A node that asks and does not read the answers is cut off with more than that many bytes of them on their way. */
+    /** A stream is closed if the other node leaves more than this many bytes of responses unread. */
     private static final long UNREAD_BYTES_MAX = 64L << 20;
 
-    /** Each of the others has a few, and some more while it opens them anew. */
+    /** Each other node uses a few connections, and a few more while it reconnects. */
     private static final int CONNECTIONS_MAX = 1_000;
 
     private static final int VOTE_THREADS = 2;
 
-    /** The least time between two warnings of nodes that belong to another cluster. */
+    /** The minimum time between two warnings about nodes of another cluster. */
     private static final long STRANGER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final String cluster;
     private final InetSocketAddress address;
     private final ServerCredentials credentials;
     private final Executor executor;
-    /** Threads for heartbeats and votes alone, so that they are answered while all others are busy. */
+    /** Dedicated threads for heartbeats and votes, so that these are answered while all other threads are busy. */
     private final ExecutorService votes =
             Executors.newFixedThreadPool(VOTE_THREADS, Threads.named("whatnot-raft-votes-"));
 
     /**
-     * Held while entries are handed over. JRaft numbers appends as they come, by one thread at a time; a stream that a node
-     * opens anew may have another event loop than its old one, which may not have finished.
+     * Held while entries are passed to JRaft, which numbers appends on arrival and needs one thread at a time. A
+     * reopened stream may run on a different event loop while the old stream is still being processed.
      */
     private final Object appending = new Object();
 
@@ -89,7 +89,7 @@ public final class RaftRpcServer implements RpcServer {
         this(cluster, address, InsecureServerCredentials.create(), executor);
     }
 
-    /** A server that does not listen yet, and secures its connections by what is given. */
+    /** Creates a server with the given credentials. It does not listen yet. */
     public RaftRpcServer(String cluster, InetSocketAddress address, ServerCredentials credentials, Executor executor) {
         this.cluster = cluster;
         this.credentials = credentials;
@@ -308,7 +308,7 @@ public final class RaftRpcServer implements RpcServer {
             }
         }
 
-        // ---- as JRaft sees it
+        // ---- used by JRaft
 
         @Override
         public @Nullable Object getAttribute(String key) {

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 
 /** One stream of requests to one node's Raft server, and of their responses. */
 public final class RaftStream implements FrameListener<RaftMessages.Frame> {
-    /** For what keeps a leader in office, or elects one: it must not wait behind entries and snapshots. */
+    /** The lane for heartbeats and votes, which must not queue behind entries and snapshots. */
     static final String VOTE_LANE = "vote";
 
     static final String LOG_LANE = "log";
     static final String FILE_LANE = "file";
 
-    /** A node that takes nothing of that many bytes is given up on, so that they don't pile up. */
+    /** The stream fails if more than this many bytes are unsent, so that they don't pile up. */
     private static final long UNSENT_BYTES_MAX = 64L << 20;
 
     /** Receives the response to a request, or the reason why there is none. */
@@ -70,12 +70,12 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
         return over != null;
     }
 
-    /** Whether it ended for a reason of gRPC's own, after which its channel may refuse everything. */
+    /** Whether the stream ended with an internal gRPC error, after which its channel may refuse all calls. */
     boolean isBroken() {
         return broken;
     }
 
-    /** Sends a request. Its answer may be there before this returns. */
+    /** Sends a request. The handler may be called before this method returns. */
     void send(Message request, ResponseHandler waiting, long deadlineNanos) {
         Outbox<RaftMessages.Message, RaftMessages.Frame> to = outbox;
         if (to == null) {
@@ -100,7 +100,7 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
         }
     }
 
-    /** Gives up on requests whose time is up. Returns for how many nanoseconds the others still may wait, at least. */
+    /** Fails expired requests. Returns the nanoseconds until the earliest remaining deadline. */
     long expire(long nowNanos) {
         long least = Long.MAX_VALUE;
         for (Map.Entry<Long, Pending> each : pending.entrySet()) {

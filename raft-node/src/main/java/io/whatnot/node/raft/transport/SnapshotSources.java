@@ -4,13 +4,13 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 
 /**
- * Where a follower gets a snapshot from. The leader names itself in a URI, which JRaft takes apart at its colons, those of
- * an IPv6 address too. So in that URI the address has other signs instead, until the follower connects.
+ * Escapes IPv6 addresses in snapshot URIs. The leader sends its address in a URI, which JRaft splits at every colon. So
+ * the colons of an IPv6 address are replaced by hyphens, and restored when the follower connects.
  */
 final class SnapshotSources {
     private SnapshotSources() {}
 
-    /** The leader offers a snapshot. */
+    /** Escapes the address in the leader's request to install a snapshot. */
     static InstallSnapshotRequest withoutColons(InstallSnapshotRequest request) {
         String uri = request.getUri();
         int end = uri.indexOf(']');
@@ -23,7 +23,7 @@ final class SnapshotSources {
                 .build();
     }
 
-    /** The node that JRaft means, which may have read its endpoint in such a URI. */
+    /** Converts a JRaft endpoint to {@code host:port}, and restores the colons if it came from an escaped URI. */
     static String endpoint(Endpoint endpoint) {
         String host = endpoint.getIp();
         return (host.startsWith("[") ? host.replace('-', ':') : host) + ":" + endpoint.getPort();

@@ -1,8 +1,8 @@
 /**
- * Messages between nodes over gRPC: JRaft's own and ours. Nodes listen only where they are told to, and Java or Hessian never
- * deserialize bytes from the network.
+ * Carries JRaft's and Whatnot's messages between nodes over gRPC. Nodes listen only on configured addresses, and never
+ * use Java or Hessian deserialization on bytes from the network.
  *
- * <p>What a message means to the node that receives it does not belong here.
+ * <p>The logic that handles a message does not belong here.
  */
 @NullMarked
 package io.whatnot.node.raft.transport;
