@@ -57,7 +57,7 @@ public final class AbsolutePath implements Comparable<AbsolutePath> {
 
     /** The section at an index; 0 is the section below the root. Does not allocate, unlike {@link #sections}. */
     public String section(int index) {
-        return sections[index];
+        return sections[Objects.checkIndex(index, depth)];
     }
 
     /** How many sections; 0 for the root. */

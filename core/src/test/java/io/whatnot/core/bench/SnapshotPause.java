@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
@@ -41,7 +42,7 @@ public final class SnapshotPause {
     private long writeSnapshot() throws Exception {
         Path file = Files.createTempFile("whatnot-", ".image");
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), 1 << 16)) {
-            ImageWriter.write(latest.get(), out);
+            ImageWriter.write(Objects.requireNonNull(latest.get()), out);
             return Files.size(file);
         } finally {
             Files.delete(file);
