@@ -59,6 +59,26 @@ final class ClockJumpTest {
     }
 
     @Test
+    void aSessionThatSurvivesAJumpIsReportedAsLostAtItsEarlierDeadline() {
+        LeaseContext lease = ns.lease("/x").acquireAsync().join();
+        a.every(FakeCall.anything(), FakeCall.requestLost());
+        b.isNowhere();
+        cluster.clock.setWallClockOn(5_000);
+        cluster.clock.passMillis(5_000);
+        assertThat(lease.lost()).isCompletedWithValue(LossReason.UNPROVEN);
+    }
+
+    @Test
+    void aLeaseThatSurvivesAJumpIsReportedAsLostAtItsEarlierDeadline() {
+        LeaseContext lease = ns.lease("/x").ttl(Duration.ofSeconds(7)).acquireAsync().join();
+        a.every(FakeCall.anything(), FakeCall.requestLost());
+        b.isNowhere();
+        cluster.clock.setWallClockOn(5_000);
+        cluster.clock.passMillis(2_000);
+        assertThat(lease.lost()).isCompletedWithValue(LossReason.EXPIRED);
+    }
+
+    @Test
     void whatWasAskedBeforeAJumpProvesThatMuchLess() {
         LeaseContext lease = ns.lease("/x").acquireAsync().join();
         a.next(FakeCall.of(SessionCommand.Heartbeat.class), call -> {

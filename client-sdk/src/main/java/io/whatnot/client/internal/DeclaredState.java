@@ -117,13 +117,13 @@ final class DeclaredState implements AutoCloseable {
     }
 
     private void work() {
-        try (NamespaceManager client = administrator.get()) {
+        try (LazyManager client = new LazyManager(administrator)) {
             int failures = 0;
             for (String next = next(); next != null; next = next()) {
                 try {
-                    bringToState(next, client);
+                    bringToState(next, client.get());
                     failures = 0;
-                } catch (WhatnotException e) {
+                } catch (RuntimeException e) { // creating the client can fail too, while a certificate is replaced
                     if (++failures == FAILURES_USUAL) {
                         log.warn(
                                 "the options of this client could not be applied to {}; the client keeps trying: {}",

@@ -467,33 +467,4 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
             thread.start();
         };
     }
-
-    /** A manager that is created on first use and closed together with its parent. */
-    private static final class LazyManager implements Supplier<NamespaceManager> {
-        private final Supplier<NamespaceManager> make;
-        private @Nullable NamespaceManager manager;
-        private boolean closed;
-
-        LazyManager(Supplier<NamespaceManager> make) {
-            this.make = make;
-        }
-
-        @Override
-        public synchronized NamespaceManager get() {
-            if (closed) {
-                throw new IllegalStateException(ClientManager.CLOSED);
-            }
-            if (manager == null) {
-                manager = make.get();
-            }
-            return manager;
-        }
-
-        synchronized void close() {
-            closed = true;
-            if (manager != null) {
-                manager.close();
-            }
-        }
-    }
 }

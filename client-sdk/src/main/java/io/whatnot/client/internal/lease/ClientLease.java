@@ -148,7 +148,7 @@ public final class ClientLease implements LeaseContext {
     }
 
     /** Schedules the expiry check of a lease with a ttl. Other leases end with their session. */
-    void watchBound(DeferredActions deferred) {
+    public void watchBound(DeferredActions deferred) {
         if (deadline.isNone() || over) {
             return;
         }
@@ -179,7 +179,7 @@ public final class ClientLease implements LeaseContext {
      * Marks the lease as lost if its ttl may have expired. A lease without a ttl ends with its session. Requires the
      * client lock.
      */
-    public void loseIfUnproven(DeferredActions deferred) {
+    private void loseIfUnproven(DeferredActions deferred) {
         if (!deadline.isNone() && keeper.bound().notReachedBefore(deadline) - keeper.leaseNanos() <= 0) {
             lose(LossReason.EXPIRED, deferred);
         }

@@ -35,7 +35,10 @@ final class CacheListener<V> {
 
     private final ReentrantLock lock = new ReentrantLock();
     /** The paths that may have changed since the last notification; null for all paths. Guarded by the lock. */
-    private @Nullable Set<String> paths = newPaths();
+    private @Nullable Set<String> paths;
+
+    /** The contents that {@link #paths} belongs to. Newer contents may have changes that are not in it yet. */
+    private CacheContents<V> latest;
 
     private @Nullable WhatnotException end;
     /** Whether a notification task is queued or running. */
@@ -53,6 +56,7 @@ final class CacheListener<V> {
         this.log = log;
         this.listener = listener;
         this.present = present;
+        this.latest = present.get();
         this.callbacks = callbacks;
     }
 
@@ -74,6 +78,7 @@ final class CacheListener<V> {
     void changed(@Nullable Set<String> where) {
         lock.lock();
         try {
+            latest = present.get();
             if (where == null || (paths != null && paths.size() + where.size() > PATHS_MAX)) {
                 paths = null;
             } else if (paths != null) {
@@ -112,6 +117,7 @@ final class CacheListener<V> {
     private void tell() {
         while (true) {
             Set<String> where;
+            CacheContents<V> now;
             WhatnotException why;
             lock.lock();
             try {
@@ -121,13 +127,14 @@ final class CacheListener<V> {
                 }
                 waiting = false;
                 where = paths;
+                now = latest;
                 why = end;
                 end = null;
                 paths = newPaths();
             } finally {
                 lock.unlock();
             }
-            call(() -> tell(where));
+            call(() -> tell(now, where));
             if (why != null) {
                 call(() -> listener.ended(why));
             }
@@ -142,8 +149,7 @@ final class CacheListener<V> {
         }
     }
 
-    private void tell(@Nullable Set<String> where) {
-        CacheContents<V> now = present.get();
+    private void tell(CacheContents<V> now, @Nullable Set<String> where) {
         List<ValueChange<V>> changes = changes(told, now, where == null ? differing(told, now) : where);
         told = now;
         if (!changes.isEmpty() || !toldFirst) {

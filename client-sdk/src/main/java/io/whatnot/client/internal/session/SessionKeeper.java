@@ -443,8 +443,9 @@ public final class SessionKeeper {
         if (session == null || session.id == 0) {
             return;
         }
-        giveUpIfUnproven(session, deferred);
-        List.copyOf(session.leases.values()).forEach(lease -> lease.loseIfUnproven(deferred));
+        // The deadlines are closer now, so the timers start again.
+        watchBound(deferred);
+        List.copyOf(session.leases.values()).forEach(lease -> lease.watchBound(deferred));
         // A heartbeat sent before the jump proves little, so allow a second one in flight, but no more.
         if (!session.over && session.heartbeatsUnderWay < 2) {
             sendHeartbeat(session, deferred);

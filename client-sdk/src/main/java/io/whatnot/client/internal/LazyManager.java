@@ -1,0 +1,35 @@
+package io.whatnot.client.internal;
+
+import io.whatnot.client.NamespaceManager;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A manager that is created on first use and closed together with its parent. */
+final class LazyManager implements Supplier<NamespaceManager>, AutoCloseable {
+    private final Supplier<NamespaceManager> make;
+    private @Nullable NamespaceManager manager;
+    private boolean closed;
+
+    LazyManager(Supplier<NamespaceManager> make) {
+        this.make = make;
+    }
+
+    @Override
+    public synchronized NamespaceManager get() {
+        if (closed) {
+            throw new IllegalStateException(ClientManager.CLOSED);
+        }
+        if (manager == null) {
+            manager = make.get();
+        }
+        return manager;
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        if (manager != null) {
+            manager.close();
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.whatnot.client.internal.recipe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whatnot.client.SubtreeDigest;
+import io.whatnot.client.internal.recipe.CacheContents.Cached;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.slf4j.helpers.NOPLogger;
+
+/** The cache publishes its contents first, and the changed paths afterwards. The listener's thread can run at any time. */
+final class CacheListenerTest {
+    private CacheContents<String> contents = CacheContents.empty();
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final List<String> notified = new ArrayList<>();
+    private final CacheListener<String> listener = new CacheListener<>(
+            NOPLogger.NOP_LOGGER,
+            (at, changes) -> changes.forEach(change -> notified.add(change.path())),
+            () -> contents,
+            tasks::add);
+
+    private void publish(String path) {
+        contents = contents.with(path, new Cached<>(Optional.of("value"), new SubtreeDigest(1), null));
+    }
+
+    private void runListener() {
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+        }
+    }
+
+    @Test
+    void aListenerGetsEveryChangeOnceWheneverItsThreadRuns() {
+        Random random = new Random(1);
+        List<String> published = new ArrayList<>();
+        listener.changed(null);
+        for (int i = 0; i < 100; i++) {
+            String path = "/" + i;
+            published.add(path);
+            publish(path);
+            if (random.nextBoolean()) {
+                runListener();
+            }
+            listener.changed(Set.of(path));
+            if (random.nextBoolean()) {
+                runListener();
+            }
+        }
+        runListener();
+        assertThat(notified).containsExactlyInAnyOrderElementsOf(published);
+    }
+
+    @Test
+    void aListenerThatIsAddedDuringAChangeGetsTheOlderValuesToo() {
+        publish("/a");
+        publish("/b");
+        listener.changed(Set.of("/b"));
+        runListener();
+        assertThat(notified).containsExactly("/a", "/b");
+    }
+}
