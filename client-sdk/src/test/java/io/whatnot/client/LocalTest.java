@@ -117,7 +117,7 @@ final class LocalTest {
                     assertThat(e.cycle()).extracting(wait -> wait.held().id()).containsExactly(a.id(), b.id());
                     assertThat(e.cycle().get(0).held().label()).isEqualTo("first");
                 })
-                .hasMessageContaining("cycle of 2");
+                .hasMessageContaining("deadlock of 2 owners");
 
         assertThat(b.isHeld()).isTrue();
         b.close();

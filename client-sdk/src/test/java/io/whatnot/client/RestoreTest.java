@@ -135,7 +135,7 @@ final class RestoreTest {
         whatnot.admin().changeSettings(Map.of("elementsMax", 2L));
 
         assertThatThrownBy(() -> whatnot.admin().restore(file))
-                .hasMessageContaining("line 6: the root can have no ttl");
+                .hasMessageContaining("line 6: the root can't have a ttl");
 
         assertThat(shop.exists("/b")).isTrue();
         assertThat(setting(whatnot, "elementsMax")).isEqualTo(2);

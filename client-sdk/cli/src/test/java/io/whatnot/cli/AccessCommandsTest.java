@@ -110,7 +110,7 @@ final class AccessCommandsTest {
                 .isEqualTo(new Ran(
                         2,
                         "\"fly\" is not a right; the rights are [read, write, delete, lock, claim, watch, admin]\n"));
-        assertThat(asAdmin("user remove admin").out).contains("nobody who may administer the cluster");
+        assertThat(asAdmin("user remove admin").out).contains("remove the last administrator of the cluster");
         assertThat(run(List.of("--user", "ben"), "whoami").out).contains("needs a password");
         assertThat(run(List.of(), "whoami").out)
                 .startsWith("UNAUTHENTICATED")

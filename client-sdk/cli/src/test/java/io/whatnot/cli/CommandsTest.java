@@ -236,7 +236,7 @@ final class CommandsTest {
         Ran beyond = run("admin", "level", Integer.toString(FeatureLevel.NEWEST + 1));
         assertThat(beyond.code).isEqualTo(FAILED);
         assertThat(beyond.err).startsWith("UNSUPPORTED: ").contains("n", "supports levels up to " + newest);
-        assertThat(run("admin", "level", "1").err).contains("INVALID_ARGUMENT", "never lowered");
+        assertThat(run("admin", "level", "1").err).contains("INVALID_ARGUMENT", "can't go back to level");
         assertThat(run("admin", "level", "up").code).isEqualTo(WRONG_USAGE);
     }
 

@@ -50,8 +50,8 @@ final class AccessCommands {
         if (!step.state.access.isOn()) {
             return new Refused(
                     ErrorCode.INVALID_ARGUMENT,
-                    "this cluster has no access control, and so no users and roles; it begins with the setting"
-                            + " access.administrators of the nodes");
+                    "this cluster has no access control, so it has no users or roles; to enable it, set"
+ + " access.administrators on the nodes");
         }
         Step attempt = step.attempt();
         attempt.revision();
@@ -68,7 +68,7 @@ final class AccessCommands {
         if (attempt.state.access.administrators() == 0) {
             return new Refused(
                     ErrorCode.INVALID_ARGUMENT,
-                    "that would leave nobody who may administer the cluster; give another user the role "
+                    "this change would remove the last administrator of the cluster; give another user the role "
                             + Role.ADMINISTRATOR + " first");
         }
         Access before = step.state.access;
@@ -168,7 +168,7 @@ final class AccessCommands {
     private static @Nullable Refused addPermission(State state, AccessCommand.AddPermission add) {
         Role role = state.access.role(add.role());
         if (role == null && state.access.roles().size() >= AccessCommand.ROLES_MAX) {
-            return full("there are " + AccessCommand.ROLES_MAX + " roles, as many as may; remove one first");
+            return full("there are " + AccessCommand.ROLES_MAX + " roles, which is the limit; remove one first");
         }
         List<Permission> before = role == null ? List.of() : role.permissions();
         if (before.contains(add.permission())) {
@@ -176,7 +176,7 @@ final class AccessCommands {
         }
         if (before.size() >= Role.PERMISSIONS_MAX) {
             return full(
-                    "role " + add.role() + " has " + before.size() + " permissions, as many as may; remove one first");
+                    "role " + add.role() + " has " + before.size() + " permissions, which is the limit; remove one first");
         }
         Refused refused = state.refuseGrowth();
         if (refused == null) {
@@ -198,7 +198,7 @@ final class AccessCommands {
         }
         User user = account.user();
         if (user.roles().size() >= User.ROLES_MAX && !user.roles().contains(grant.role())) {
-            return full("user " + user.name() + " has " + User.ROLES_MAX + " roles, as many as may; revoke one first");
+            return full("user " + user.name() + " has " + User.ROLES_MAX + " roles, which is the limit; revoke one first");
         }
         List<String> roles =
                 Stream.concat(user.roles().stream(), Stream.of(grant.role())).toList();
@@ -219,7 +219,7 @@ final class AccessCommands {
 
     private static @Nullable Refused addUser(Step step, User user) {
         if (step.state.access.accounts().size() >= AccessCommand.USERS_MAX) {
-            return full("there are " + AccessCommand.USERS_MAX + " users, as many as may; remove one first");
+            return full("there are " + AccessCommand.USERS_MAX + " users, which is the limit; remove one first");
         }
         Refused refused = step.state.refuseGrowth();
         if (refused == null) {
@@ -235,14 +235,14 @@ final class AccessCommands {
     private static Refused noSuchRole(String role) {
         return new Refused(
                 ErrorCode.INVALID_ARGUMENT,
-                "there is no role " + role + "; a role comes to be with its first permission: whatnot role allow "
+                "there is no role " + role + "; to create it, give it a permission: whatnot role allow "
                         + role + " ...");
     }
 
     private static Refused noSuchUser(String user) {
         return new Refused(
                 ErrorCode.INVALID_ARGUMENT,
-                "there is no user " + user + "; a user comes to be with its first role: whatnot grant " + user
+                "there is no user " + user + "; to create the user, grant a role: whatnot grant " + user
                         + " ROLE");
     }
 
@@ -274,7 +274,7 @@ final class AccessCommands {
                             waiting,
                             new Refused(
                                     ErrorCode.PERMISSION_DENIED,
-                                    "user " + session.actor().user() + " may not have " + waiting.targets()
+                                    "user " + session.actor().user() + " may not acquire " + waiting.targets()
                                             + " in namespace " + waiting.namespace()
                                             + " any more: roles were changed while the request waited")));
                 }

@@ -81,8 +81,8 @@ public final class AccessRules {
     private static Refused noAdministrator(Actor actor) {
         return new Refused(
                 ErrorCode.PERMISSION_DENIED,
-                "only an administrator may do that, whose roles allow admin at / in all namespaces; " + actor
-                        + " is none");
+                "only an administrator may do that; " + actor
+                        + " does not have the admin right at all paths in all namespaces");
     }
 
     /** Refuses a session to a user that the cluster does not know. */
@@ -93,7 +93,7 @@ public final class AccessRules {
         return user.isEmpty()
                 ? new Refused(
                         ErrorCode.UNAUTHENTICATED,
-                        "this cluster has access control, and the client has not shown who it is: give it a certificate,"
+                        "this cluster has access control, and the client is not authenticated: give it a certificate,"
                                 + " a token, or a name and a password")
                 : new Refused(
                         ErrorCode.PERMISSION_DENIED,
@@ -241,7 +241,7 @@ public final class AccessRules {
         if (allowed && denying == null) {
             return null;
         }
-        String what = right + " at " + path + (below ? " and all below it" : "") + " in namespace " + namespace;
+        String what = right + " at " + path + (below ? " and everything below it" : "") + " in namespace " + namespace;
         return new Refused(
                 ErrorCode.PERMISSION_DENIED,
                 "user " + user + " may not " + what + ": "

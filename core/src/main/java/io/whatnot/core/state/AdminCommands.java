@@ -81,7 +81,7 @@ final class AdminCommands {
         if (command instanceof AdminCommand.ChangeMembers change) {
             return new Refused(
                     ErrorCode.INVALID_ARGUMENT,
-                    change + " is not for the log: the leader carries it out when it is asked by a connection");
+                    change + " can't be a log entry; send it to the leader as a request");
         }
         throw new AssertionError(command);
     }
@@ -95,7 +95,7 @@ final class AdminCommands {
         } else if (waiting != null) {
             Refused revoked = new Refused(
                     ErrorCode.LEASE_LOST,
-                    "request " + waiting.id() + " for " + waiting.targets() + " was taken out of line: " + Cause.ADMIN,
+                    "request " + waiting.id() + " for " + waiting.targets() + " was cancelled by an administrator",
                     new Detail.Ended(Cause.ADMIN));
             Leases.grantAfter(step, Leases.fail(step, waiting, revoked));
         } else {
@@ -120,7 +120,7 @@ final class AdminCommands {
         if (raise.level() < state.level()) {
             return new Refused(
                     ErrorCode.INVALID_ARGUMENT,
-                    "the cluster is at feature level " + state.level() + ", which is never lowered to "
+                    "the cluster is at feature level " + state.level() + ", and can't go back to level "
                             + raise.level());
         }
         if (raise.level() != state.foundedLevel) {
@@ -139,7 +139,7 @@ final class AdminCommands {
             if (setting == null) {
                 return new Refused(
                         ErrorCode.INVALID_ARGUMENT,
-                        "there is no setting \"" + wanted.name() + "\"; there are "
+                        "there is no setting \"" + wanted.name() + "\"; the settings are "
                                 + Setting.at(level).stream().map(Setting::text).collect(Collectors.joining(", ")));
             }
             if (wanted.value() < setting.min() || wanted.value() > setting.max()) {

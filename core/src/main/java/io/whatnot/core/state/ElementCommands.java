@@ -242,7 +242,8 @@ final class ElementCommands {
         if (isMore && owned >= state.settings.ownedMax()) {
             return new Refused(
                     ErrorCode.RESOURCE_EXHAUSTED,
-                    "session " + session + " owns " + owned + " locked, awaited and ephemeral things, as many as may");
+                    "session " + session + " owns " + owned + " locks, queued requests and ephemeral elements,"
+ + " which is the limit (setting ownedMax); release some first");
         }
         return null;
     }

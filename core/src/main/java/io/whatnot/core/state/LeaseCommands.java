@@ -86,14 +86,14 @@ final class LeaseCommands {
             return new Refused(
                     ErrorCode.OWNER_BUSY,
                     "owner \"" + owner.label() + "\" of session " + owner.session()
-                            + " waits already, and would have to wait for " + asked.targets()
-                            + " too; use another owner, or ask for everything in one request");
+                            + " already has a queued request, and can't also wait for " + asked.targets()
+                            + "; use another owner, or ask for everything in one request");
         }
         for (Target target : asked.targets()) {
             if (state.locks.trace().queueLength(acquire.namespace(), target) >= settings.waitersMax()) {
                 return new Refused(
                         ErrorCode.TOO_MANY_WAITERS,
-                        settings.waitersMax() + " requests wait at " + target.path() + ", as many as may");
+                        settings.waitersMax() + " requests wait at " + target.path() + ", which is the limit (setting waitersMax); try again later");
             }
         }
         List<Locks.Wait> deadlock = deadlock(state, asked);
@@ -130,8 +130,8 @@ final class LeaseCommands {
                     ? new Result.Renewed(0)
                     : new Refused(
                             ErrorCode.INVALID_ARGUMENT,
-                            "lease " + id + " was asked for without a ttl and lives as long as its session; it can't"
-                                    + " be given one");
+                            "lease " + id + " was acquired without a ttl, so it lives as long as its session"
+ + " and can't get a ttl later");
         }
         long ttl = renew.ttlMillis() == 0 ? lease.ttlMillis() : renew.ttlMillis();
         return new Result.Renewed(Leases.renewed(state, lease, ttl).deadlineMillis());

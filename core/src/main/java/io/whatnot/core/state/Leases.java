@@ -96,8 +96,8 @@ final class Leases {
                 .collect(Collectors.joining("; "));
         return new Refused(
                 ErrorCode.DEADLOCK,
-                "waiting for " + request.targets() + " closes a cycle of " + deadlock.size()
-                        + " who wait for each other: " + words,
+                "waiting for " + request.targets() + " would cause a deadlock of " + deadlock.size()
+                        + " owners: " + words,
                 new Detail.Deadlock(deadlock.size(), shown));
     }
 
@@ -108,10 +108,10 @@ final class Leases {
             return new Refused(
                     ErrorCode.RESOURCE_EXHAUSTED,
                     "session " + session.id() + " owns " + session.owned()
-                            + " locked, awaited and ephemeral things and has been told of "
+                            + " locks, queued requests and ephemeral elements, and "
                             + session.ends().size()
-                            + " ends it did not acknowledge; a session may have " + state.settings.ownedMax()
-                            + " in all");
+                            + " unacknowledged lease endings; its limit is " + state.settings.ownedMax()
+                            + " in total (setting ownedMax)");
         }
         return state.refuseGrowth();
     }

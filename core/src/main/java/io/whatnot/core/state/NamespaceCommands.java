@@ -32,7 +32,7 @@ final class NamespaceCommands {
 
     private static Result create(Step step, NamespaceCommand.Create create) {
         if (step.state.elements.hasNamespace(create.namespace())) {
-            return new Refused(ErrorCode.NAMESPACE_EXISTS, "namespace " + create.namespace() + " exists already");
+            return new Refused(ErrorCode.NAMESPACE_EXISTS, "namespace " + create.namespace() + " already exists");
         }
         Refused refused = Namespaces.refuseOneMore(step.state, create.namespace());
         if (refused != null) {

@@ -186,7 +186,7 @@ public final class NamespaceStateMachine {
                         throw bug;
                     }
                     revertTo(before, mark);
-                    LOG.error("bug {}-{}: a deadline could not fire and is taken out", draft.entries, deadline, bug);
+                    LOG.error("bug {}-{}: a timer failed and was removed", draft.entries, deadline, bug);
                     draft.breakDeadline(deadline);
                     if (deadline.kind() == Deadline.Kind.RECOVERY) {
                         RecoveryRules.giveUp(draft);
@@ -214,7 +214,7 @@ public final class NamespaceStateMachine {
                 LOG.error("bug {}: rolled back and answered INTERNAL: {}", id, request, bug);
                 Refused internal = new Refused(
                         ErrorCode.INTERNAL,
-                        "bug " + id + ": the request was rolled back on all nodes; their logs have that id");
+                        "bug " + id + ": the request was rolled back on all nodes; search their logs for this id");
                 keep(before, request, internal);
                 return internal;
             }
@@ -226,7 +226,7 @@ public final class NamespaceStateMachine {
                     draft.sessions.keep(request, internal);
                 }
             } catch (RuntimeException | AssertionError bug) {
-                LOG.error("even its answer can't be kept", bug);
+                LOG.error("the answer INTERNAL could not be stored", bug);
                 draft = before.edit();
             }
         }

@@ -34,8 +34,8 @@ final class Namespaces {
         }
         return new Refused(
                 ErrorCode.RESOURCE_EXHAUSTED,
-                "there are " + state.elements.namespaceCount() + " namespaces, as many as may, so " + namespace
-                        + " can't be made; drop some, or raise the setting namespacesMax");
+                "there are " + state.elements.namespaceCount() + " namespaces, which is the limit, so " + namespace
+                        + " can't be created; drop some, or raise the setting namespacesMax");
     }
 
     /** Makes the namespace, at the step's revision, if it is not there. */

@@ -76,8 +76,8 @@ final class PoolCommands {
         if (before != null && !before.isLost() && !create.purge()) {
             return new Refused(
                     ErrorCode.POOL_EXISTS,
-                    "there is a pool of " + before.size() + " at " + place.path()
-                            + " already; resize it, or purge it, which ends its claims");
+                    "there is already a pool of " + before.size() + " slots at " + place.path()
+                            + "; resize it, or purge it, which ends its claims");
         }
         Refused refused = create.purge() ? refuseManyEnds(state, place) : null;
         if (refused == null && (before == null || before.isLost())) {
@@ -104,7 +104,7 @@ final class PoolCommands {
         return new Refused(
                 ErrorCode.RESOURCE_EXHAUSTED,
                 "namespace " + place.namespace() + " has " + count
-                        + " pools, as many as it may have elements, so none can be" + " made at " + place.path()
+                        + " pools, which is the limit, so no pool can be created at " + place.path()
                         + "; remove some, or raise the setting elementsMax");
     }
 
@@ -150,7 +150,7 @@ final class PoolCommands {
         List<Grants.Freed> freed = endClaims(step, place);
         Refused gone = new Refused(
                 ErrorCode.NO_SUCH_POOL,
-                "the pool at " + place.path() + " in namespace " + place.namespace() + " was taken away");
+                "the pool at " + place.path() + " in namespace " + place.namespace() + " was removed");
         for (WaitingRequest waiting : waiting(state, place)) {
             freed.addAll(Leases.fail(step, waiting, gone));
         }
@@ -186,8 +186,8 @@ final class PoolCommands {
         return new Refused(
                 ErrorCode.RESOURCE_EXHAUSTED,
                 "ending the " + count + " claims on the pool at " + place.path()
-                        + " would make more events than one command may: " + state.settings.eventsMax() + " or "
-                        + state.settings.eventBytesMax() + " bytes; make it smaller and wait, or revoke some of them");
+                        + " would exceed the limit for one command: " + state.settings.eventsMax() + " events or "
+                        + state.settings.eventBytesMax() + " bytes; shrink the pool and wait, or revoke some claims");
     }
 
     private static List<Lease> claims(State state, Pools.Place place) {

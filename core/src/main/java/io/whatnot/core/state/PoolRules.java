@@ -34,7 +34,7 @@ final class PoolRules {
             return new Refused(
                     ErrorCode.NO_SUCH_POOL,
                     "no pool serves " + claim.path() + " in namespace " + namespace
-                            + ": there is none there, and none above it that serves what is below; create one");
+                            + "; create a pool at this path, or one at an ancestor that serves the paths below it");
         }
         long size = Objects.requireNonNull(state.locks.pools().at(place)).size();
         return claim.slots() <= size ? null : tooLarge(claim.servedBy(place.path()), size);
@@ -50,7 +50,7 @@ final class PoolRules {
         return new Refused(
                 ErrorCode.CLAIM_TOO_LARGE,
                 "a claim of " + claim + " can never be granted: the pool at " + claim.pool() + " has " + size
-                        + "; claim fewer, or resize the pool");
+                        + " slots; claim fewer, or resize the pool");
     }
 
     static Result describe(State state, Query.Pool query) {

@@ -116,8 +116,8 @@ final class PruneCommands {
         if (count >= PruneCommand.POLICIES_MAX) {
             return new Refused(
                     ErrorCode.RESOURCE_EXHAUSTED,
-                    "namespace " + set.namespace() + " has " + count + " pruning policies, as many as may, so "
-                            + set.path() + " can't be given one; remove some, or set one further up");
+                    "namespace " + set.namespace() + " has " + count + " pruning policies, which is the limit, so "
+                            + set.path() + " can't get one; remove some, or set one policy on a common ancestor");
         }
         return state.refuseGrowth();
     }

@@ -55,22 +55,22 @@ final class RecoveryCommands {
         long epoch = command.term();
         if (epoch > Revision.EPOCH_MAX) {
             LOG.error(
-                    "epoch {} can't begin: revisions end with epoch {}; this cluster takes no requests any more, export"
-                            + " it and found another",
+                    "epoch {} can't begin: the last possible epoch is {}; this cluster accepts no more requests."
+ + " Export its data and bootstrap a new cluster",
                     epoch,
                     Revision.EPOCH_MAX);
             return new Refused(
                     ErrorCode.RESOURCE_EXHAUSTED,
-                    "epoch " + epoch + " can't begin: the last that has revisions is " + Revision.EPOCH_MAX);
+                    "epoch " + epoch + " can't begin: the last possible epoch is " + Revision.EPOCH_MAX);
         }
         if (epoch == state.epoch) {
             return new Result.Done(new Revision(Revision.startOf(epoch)));
         }
         if (epoch < state.epoch || Revision.startOf(epoch) <= state.revision) {
-            LOG.error("epoch {} can't begin: it is epoch {} already", epoch, Revision.epochOf(state.revision));
+            LOG.error("epoch {} can't begin: the cluster is already in epoch {}", epoch, Revision.epochOf(state.revision));
             return new Refused(
                     ErrorCode.INVALID_ARGUMENT,
-                    "epoch " + epoch + " can't begin: it is epoch " + Revision.epochOf(state.revision) + " already");
+                    "epoch " + epoch + " can't begin: the cluster is already in epoch " + Revision.epochOf(state.revision));
         }
         if (state.isRecovering()) {
             state.removeDeadline(Deadline.ofRecovery(state.recoveringUntilMillis));
@@ -145,7 +145,7 @@ final class RecoveryCommands {
     private static @Nullable Refused remake(State state, SessionCommand.Reclaim reclaim) {
         if (state.sessions.get(reclaim.secret()) != null) {
             return new Refused(
-                    ErrorCode.UNAUTHENTICATED, "that is the secret of another session than " + reclaim.session());
+                    ErrorCode.UNAUTHENTICATED, "that is not the secret of session " + reclaim.session());
         }
         Refused full = SessionRules.refuseOneMore(state);
         if (full != null) {

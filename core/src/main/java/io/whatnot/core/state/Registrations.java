@@ -20,7 +20,7 @@ final class Registrations {
     static void end(Step step, String namespace, AbsolutePath path, Cause cause) {
         Element element = step.state.elements.get(namespace, path);
         if (element == null) {
-            throw new IllegalStateException(path + " in " + namespace + " is to end but is not registered");
+            throw new IllegalStateException(path + " in " + namespace + " must be deleted but is not registered");
         }
         deleteAll(step, namespace, path, cause, element.actor());
     }
@@ -60,8 +60,7 @@ final class Registrations {
         }
         return new Refused(
                 ErrorCode.RESOURCE_EXHAUSTED,
-                "deleting " + path + " with all below it, " + count + " events, would make more events than one"
-                        + " command may: " + state.settings.eventsMax() + " or " + state.settings.eventBytesMax()
+                "deleting " + path + " recursively needs " + count + " events, and would exceed the limit for one command: " + state.settings.eventsMax() + " events or " + state.settings.eventBytesMax()
                         + " bytes; delete it in steps");
     }
 

@@ -15,7 +15,7 @@ final class SessionRules {
         if (full == null && state.sessions.count() >= state.settings.sessionsMax()) {
             return new Refused(
                     ErrorCode.RESOURCE_EXHAUSTED,
-                    "there are " + state.sessions.count() + " sessions, as many as may; close some, or raise the"
+                    "there are " + state.sessions.count() + " sessions, which is the limit; close some, or raise the"
                             + " setting sessionsMax");
         }
         return full;
@@ -39,15 +39,15 @@ final class SessionRules {
     static Refused noSession(long session) {
         return new Refused(
                 ErrorCode.SESSION_EXPIRED,
-                "there is no session " + session + ": it was closed, it ran out, or never was");
+                "there is no session " + session + ": it was closed, has expired, or never existed");
     }
 
     static Refused anothersSession(long session) {
-        return new Refused(ErrorCode.UNAUTHENTICATED, "session " + session + " is that of another user");
+        return new Refused(ErrorCode.UNAUTHENTICATED, "session " + session + " belongs to another user");
     }
 
     static Refused noSuchSession(long session) {
         return new Refused(
-                ErrorCode.INVALID_ARGUMENT, "there is no session " + session + ": it has ended, or never was");
+                ErrorCode.INVALID_ARGUMENT, "there is no session " + session + ": it has ended, or never existed");
     }
 }

@@ -180,8 +180,8 @@ public final class State {
         long left = Math.max(1, recoveringUntilMillis - timeMillis);
         return new Refused(
                 ErrorCode.RECOVERING,
-                "the cluster lost its memory and re-formed in term " + epoch
-                        + "; it waits until what it may have forgotten has run out, " + left + " ms more",
+                "the cluster lost its state and restarted in term " + epoch
+                        + "; it waits until all lost leases have expired, which takes " + left + " ms more",
                 new Detail.RetryAfter(Math.min(left, RETRY_MILLIS_MAX)));
     }
 
@@ -272,7 +272,7 @@ public final class State {
         }
         return new Refused(
                 ErrorCode.RESOURCE_EXHAUSTED,
-                "the state takes " + bytes + " bytes, and may take " + settings.stateBytesMax()
+                "the state uses " + bytes + " bytes, and the limit is " + settings.stateBytesMax()
                         + " (setting stateBytesMax): delete elements, end sessions, or raise the setting");
     }
 

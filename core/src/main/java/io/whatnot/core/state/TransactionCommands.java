@@ -97,7 +97,7 @@ final class TransactionCommands {
                 return new Refused(
                         refused.code(),
                         "operation " + results.size() + " of the transaction, " + operation
-                                + ", was refused, and so nothing" + " of it was done: " + refused.message(),
+                                + ", was refused, so the transaction changed nothing: " + refused.message(),
                         refused.detail());
             }
             if (result instanceof Result.Found found) {
@@ -134,14 +134,14 @@ final class TransactionCommands {
         if (step.events() > settings.eventsMax() || step.eventBytes() > settings.eventBytesMax()) {
             return new Refused(
                     ErrorCode.RESOURCE_EXHAUSTED,
-                    "the transaction would make more events than one command may: " + settings.eventsMax() + " or "
-                            + settings.eventBytesMax() + " bytes; do it in steps");
+                    "the transaction would exceed the limit for one command: " + settings.eventsMax() + " events or "
+                            + settings.eventBytesMax() + " bytes; split it into smaller transactions");
         }
         if (answerBytes > Transaction.BYTES_MAX) {
             return new Refused(
                     ErrorCode.RESOURCE_EXHAUSTED,
-                    "the transaction would answer " + answerBytes + " bytes of elements, but may answer at most "
-                            + Transaction.BYTES_MAX + "; read large values by reads of their own");
+                    "the transaction would return " + answerBytes + " bytes of elements, but the limit is "
+                            + Transaction.BYTES_MAX + "; read large values with separate reads");
         }
         return null;
     }

@@ -106,7 +106,7 @@ public final class Viewer {
                 ? null
                 : new Refused(
                         ErrorCode.PERMISSION_DENIED,
-                        "only an administrator may see that, whose roles allow admin at / in all namespaces; user "
-                                + user + " is none");
+                        "only an administrator may see that; user "
+                                + user + " does not have the admin right at all paths in all namespaces");
     }
 }

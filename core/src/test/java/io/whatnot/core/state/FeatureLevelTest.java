@@ -103,7 +103,7 @@ class FeatureLevelTest {
         long revision = machine.revision();
 
         assertThat(refused(ErrorCode.INVALID_ARGUMENT, ann.raiseLevel(1)).message())
-                .contains("is at feature level 2", "never lowered");
+                .contains("is at feature level 2", "can't go back to level");
         done(ann.raiseLevel(2));
 
         assertThat(machine.state().level()).isEqualTo(2);

@@ -58,7 +58,7 @@ class RollBackTest {
         List<Result> results = machine.together(put(bob, "/a"), close(ann));
         assertThat(refused(ErrorCode.INTERNAL, results.get(1)).message())
                 .isEqualTo("bug " + machine.state().entries()
-                        + "-1: the request was rolled back on all nodes; their logs have that id");
+                        + "-1: the request was rolled back on all nodes; search their logs for this id");
     }
 
     @Test

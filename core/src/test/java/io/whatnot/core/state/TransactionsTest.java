@@ -421,7 +421,7 @@ class TransactionsTest {
         machine.with(with(Setting.EVENTS_MAX, 7));
         assertThat(refused(ErrorCode.RESOURCE_EXHAUSTED, ann.transact(deleteAll("/a"), deleteAll("/b")))
                         .message())
-                .contains("more events than one command may: 7");
+                .contains("exceed the limit for one command: 7 events");
         assertThat(ann.read("/a/0")).isEqualTo("1");
         assertThat(machine.events()).isEmpty();
         machine.with(with(Setting.EVENTS_MAX, 8));
@@ -447,7 +447,7 @@ class TransactionsTest {
         transacted(ann.transact(get("/a")));
         assertThat(refused(ErrorCode.RESOURCE_EXHAUSTED, ann.transact(get("/a"), get("/b")))
                         .message())
-                .contains("may answer at most 1048576");
+                .contains("bytes of elements, but the limit is 1048576");
     }
 
     @Test

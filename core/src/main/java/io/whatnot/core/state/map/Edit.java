@@ -15,7 +15,7 @@ public final class Edit {
     /** Fails if the right has ended: to be asked before anything is changed in place. */
     public void requireOpen() {
         if (closed) {
-            throw new IllegalStateException("this edit is closed: what was made under it is published");
+            throw new IllegalStateException("this edit is closed: its objects are published and must not change");
         }
     }
 }

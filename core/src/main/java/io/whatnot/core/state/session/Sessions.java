@@ -193,8 +193,8 @@ public final class Sessions {
         if (request.sequence() < session.mark()) {
             return new Result.Refused(
                     ErrorCode.STALE_REQUEST,
-                    "request " + request.sequence() + " is below the session's mark " + session.mark()
-                            + ": its answer was acknowledged, and it is not carried out again");
+                    "request " + request.sequence() + " is too old: the client has acknowledged all answers before request " + session.mark()
+                            + ", so the request is not executed again");
         }
         return null;
     }
@@ -207,7 +207,7 @@ public final class Sessions {
                     ErrorCode.RESOURCE_EXHAUSTED,
                     "session " + session.id() + " has " + session.answers().size() + " answers of "
                             + session.answerBytes()
-                            + " bytes that its client has not acknowledged; it must move its mark before it sends more");
+                            + " bytes that its client has not acknowledged; acknowledge them before sending more requests");
         }
         return null;
     }
@@ -246,7 +246,7 @@ public final class Sessions {
         if (sequence >= noted.mark() && !noted.answers().containsKey(sequence)) {
             Result refusal = new Result.Refused(
                     ErrorCode.STALE_REQUEST,
-                    "request " + sequence + " was cancelled, or its lease has ended, and its client knows");
+                    "request " + sequence + " was cancelled, or its lease has ended, and the client has acknowledged that");
             putEnd(noted, sequence, new End(refusal, true));
         } else {
             removeEnd(noted, sequence);

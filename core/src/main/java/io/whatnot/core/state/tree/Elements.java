@@ -209,7 +209,7 @@ public final class Elements {
             return new Refused(
                     ErrorCode.HAS_CHILDREN,
                     path + " can't be registered: " + closest.path
-                            + " has a ttl or is ephemeral, and such elements have no children");
+                            + " has a ttl or is ephemeral, and such elements can't have children");
         }
         return null;
     }
@@ -220,13 +220,13 @@ public final class Elements {
             return null;
         }
         if (path.isRoot()) {
-            return new Refused(ErrorCode.INVALID_ARGUMENT, "the root can have no ttl and can't be ephemeral");
+            return new Refused(ErrorCode.INVALID_ARGUMENT, "the root can't have a ttl or be ephemeral");
         }
         int below = countBelow(namespace, path);
         if (below > 0) {
             return new Refused(
                     ErrorCode.HAS_CHILDREN,
-                    path + " has " + below + " elements below it, so it can have no ttl and can't be ephemeral");
+                    path + " has " + below + " elements below it, so it can't have a ttl or be ephemeral");
         }
         return null;
     }
@@ -240,24 +240,24 @@ public final class Elements {
         if (condition.ifAbsent() && present != null) {
             return new Refused(
                     ErrorCode.ELEMENT_EXISTS,
-                    path + " is registered, in version " + present.version() + ", but was asked to be absent",
+                    path + " is already registered with version " + present.version() + ", but the request requires that it is absent",
                     present(present));
         }
         if (condition.ifPresent() && present == null) {
-            return new Refused(ErrorCode.NO_SUCH_ELEMENT, path + " is not registered, but was asked to be present");
+            return new Refused(ErrorCode.NO_SUCH_ELEMENT, path + " is not registered, but the request requires that it is present");
         }
         if (condition.ifVersion() != 0 && (present == null || present.version() != condition.ifVersion())) {
             return new Refused(
                     ErrorCode.CONDITION_FAILED,
-                    path + (present == null ? " is not registered" : " is in version " + present.version())
-                            + ", but version " + condition.ifVersion() + " was asked for",
+                    path + (present == null ? " is not registered" : " has version " + present.version())
+                            + ", but the request requires version " + condition.ifVersion(),
                     present(present));
         }
         if (condition.ifModRevision() != 0 && (present == null || present.modRevision() != condition.ifModRevision())) {
             return new Refused(
                     ErrorCode.CONDITION_FAILED,
                     path + (present == null ? " is not registered" : " changed at revision " + present.modRevision())
-                            + ", but revision " + condition.ifModRevision() + " was asked for",
+                            + ", but the request requires revision " + condition.ifModRevision(),
                     present(present));
         }
         return null;

@@ -262,7 +262,7 @@ class AccessControlTest {
                 new AccessCommand.RemoveRole(Role.ADMINISTRATOR),
                 new AccessCommand.RemovePermission(Role.ADMINISTRATOR, Permission.EVERYTHING))) {
             Result.Refused refused = refused(ErrorCode.INVALID_ARGUMENT, root.send(command));
-            assertThat(refused.message()).contains("nobody who may administer");
+            assertThat(refused.message()).contains("remove the last administrator");
         }
         done(root.grant("ann", Role.ADMINISTRATOR));
         done(root.send(new AccessCommand.RemoveUser("root")));

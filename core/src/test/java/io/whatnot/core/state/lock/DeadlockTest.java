@@ -48,7 +48,7 @@ class DeadlockTest {
         assertThat(cycle(refused)).extracting(wait -> wait.request().id()).containsExactly(bob.last(), waits);
         assertThat(cycle(refused)).extracting(wait -> wait.held().id()).containsExactly(anns, bobs);
         assertThat(refused(ErrorCode.DEADLOCK, refused).message())
-                .contains("cycle of 2", "bob", "wants /a", "ann", "who holds /b");
+                .contains("deadlock of 2 owners", "bob", "wants /a", "ann", "who holds /b");
         bob.release(bobs);
         assertThat(machine.events()).containsExactly("UNLOCKED /b by bob", "LOCKED /b by ann");
     }

@@ -86,7 +86,7 @@ class PoolsTest {
     void whereThereIsAPoolAnotherIsMadeOnlyByPurgingIt() {
         done(ann.createPool("/p", 2));
         assertThat(refused(ErrorCode.POOL_EXISTS, bob.createPool("/p", 3)).message())
-                .contains("a pool of 2 at /p", "purge");
+                .contains("a pool of 2 slots at /p", "purge");
         assertThat(pool("/p").size()).isEqualTo(2);
     }
 
