@@ -26,13 +26,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes users and roles, and ends what their sessions hold and may hold no longer. Each change is tried on an attempt first, which is
- * forgotten if it would leave the cluster without an administrator.
+ * Changes users and roles, and ends the leases that users may no longer hold. Each change runs on a copy of the state
+ * first, and is discarded if it would leave the cluster without an administrator.
  */
 final class AccessCommands {
     private AccessCommands() {}
 
-    /** Access control begins; where it has, nothing happens. */
+    /** Enables access control. Does nothing if it is already enabled. */
     static Result begin(Step step, ClusterCommand.BeginAccess begin) {
         if (step.state.access.isOn()) {
             return new Result.Done(new Revision(step.state.revision));
@@ -78,7 +78,7 @@ final class AccessCommands {
         return new Result.Done(new Revision(step.revision()));
     }
 
-    /** Whether a command has changed what it is about. */
+    /** Whether the command changed its role or user. */
     private static boolean isChanged(Access before, Access after, AccessCommand command) {
         String role = roleOf(command);
         String user = userOf(command);
@@ -247,8 +247,8 @@ final class AccessCommands {
     }
 
     /**
-     * Ends what sessions hold and wait for whose users may not any more, and the sessions of those who are gone. First all requests leave
-     * the line, so that nothing is granted to who may not have it.
+     * Ends the leases and waiting requests that are no longer allowed, and the sessions of removed users. Requests
+     * leave the queue first, so that nothing is granted to a user who has lost the right.
      */
     private static void endWhatIsNotAllowed(Step step, Access before) {
         State state = step.state;

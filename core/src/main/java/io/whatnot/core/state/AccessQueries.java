@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/** What is told of users and roles. */
+/** Answers queries about users and roles. */
 final class AccessQueries {
     private AccessQueries() {}
 

@@ -25,18 +25,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which right each command needs, and where. Asked when a command is carried out, so that a change of rights holds for exactly what comes
- * after it in the log.
+ * Defines which right each command needs, and at which path. Rights are checked when a command is executed, so a change
+ * of rights affects exactly the commands after it in the log.
  */
 public final class AccessRules {
     private AccessRules() {}
 
-    /** Refuses a command that the session's user may not do; null if it may. Notes the role that allows it, for events to name. */
+    /** Refuses a command that the user may not run; null if allowed. Records the allowing role for events. */
     static @Nullable Refused refuse(State state, long session, Command command) {
         return state.access.isOn() ? new Check(state, state.sessions.require(session)).refuse(command) : null;
     }
 
-    /** Refuses a compare of a transaction: it reads the element. */
+    /** Refuses a transaction's compare if the user may not read the element. */
     static @Nullable Refused refuseCompare(State state, long session, String namespace, Compare compare) {
         AbsolutePath path = compare.path();
         return state.access.isOn() && path != null
@@ -44,7 +44,7 @@ public final class AccessRules {
                 : null;
     }
 
-    /** Refuses to read an element in a transaction. */
+    /** Refuses a transaction's read if the user may not read the element. */
     static @Nullable Refused refuseRead(State state, long session, String namespace, AbsolutePath path) {
         return state.access.isOn()
                 ? new Check(state, state.sessions.require(session)).need(Right.READ, namespace, path, false)
@@ -66,7 +66,7 @@ public final class AccessRules {
         return true;
     }
 
-    /** Refuses what is not carried out by the state machine, and only administrators may do; null if the session's user is one. */
+    /** Checks an administrative request that runs outside the state machine; null if the session's user may send it. */
     public static @Nullable Refused refuseUnlessAdministrator(State state, long id) {
         if (!state.access.isOn()) {
             return null;
@@ -101,7 +101,7 @@ public final class AccessRules {
                                 + "; an administrator can give it a role: whatnot grant " + user + " ROLE");
     }
 
-    /** One session's user, and one command. */
+    /** Checks one command against the rights of a session's user. */
     private static final class Check {
         private final State state;
         private final Session session;
@@ -141,11 +141,10 @@ public final class AccessRules {
                 return refuseAdmin(admin);
             }
             if (command instanceof AccessCommand) {
-                // One's own password, too: else whoever has stolen a token could make himself a password.
+                // Also for the user's own password: otherwise an attacker with a stolen token could set a password.
                 return needAdministrator();
             }
-            return null; // it is about the session itself and what it holds, or a transaction, whose operations are
-            // looked at one by one
+            return null; // commands on the session and its leases need no right; a transaction is checked per operation
         }
 
         private @Nullable Refused hold(String namespace, List<Target> targets) {
@@ -224,7 +223,7 @@ public final class AccessRules {
     }
 
     /**
-     * Refuses a right at a path, and below it if that is asked for; null if the user has it.
+     * Refuses unless the user has the right at the path and, if {@code below}, in its subtree; null if allowed.
      *
      * @param deciding the rule that decides at the path
      */

@@ -19,13 +19,13 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * What operators do about what belongs to others. Whether somebody is an operator was settled before the log. What could
- * not end by its deadline, because firing that threw, ends here like anything else.
+ * Executes the commands of administrators; {@link AccessRules} has already checked their rights. These commands can
+ * also end a lease or session that did not expire because its deadline threw an exception.
  */
 final class AdminCommands {
     private AdminCommands() {}
 
-    /** Drops a namespace although others hold locks in it. Unlike an end by itself this may be too much for one revision. */
+    /** Drops a namespace even if it has locks. Unlike an expiry, this is refused if it causes too many events. */
     static Result dropByForce(Step step, Request request, String namespace) {
         State state = step.state;
         if (state.isRecovering()) {
@@ -114,7 +114,7 @@ final class AdminCommands {
         return new Result.Done(new Revision(step.revision()));
     }
 
-    /** That all nodes support it was made sure of before the log; a node that doesn't has stopped before this. */
+    /** Support by all nodes was checked before the command was logged. A node without it stops before this call. */
     private static Result raiseLevel(Step step, AdminCommand.RaiseLevel raise) {
         State state = step.state;
         if (raise.level() < state.level()) {

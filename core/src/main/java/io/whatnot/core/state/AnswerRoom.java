@@ -9,20 +9,20 @@ import io.whatnot.core.model.Target;
 import java.util.List;
 
 /**
- * How much more an answer may tell. However long paths, values and labels are, it has to fit into a frame: a list in it ends
- * after so many items, or with the first that brings it to about a mebibyte.
+ * The space left for a list in an answer. An answer must fit into a frame, however long its paths, values and labels
+ * are. So a list ends at its item limit, or with the item that brings it to about 1 MiB.
  */
 final class AnswerRoom {
-    /** What a list may come to, but for its last item; a frame has room for three such lists. */
+    /** The maximum size of a list without its last item. A frame has room for three such lists. */
     static final int BYTES_MAX = 1 << 20;
 
-    /** What the numbers of an item take, and what marks them, at most. */
+    /** The maximum size in bytes of an item's numeric fields and their tags. */
     private static final long NUMBERS = 120;
 
     private int itemsLeft;
     private long bytesLeft = BYTES_MAX;
 
-    /** Room for so many items. */
+    /** Creates room for at most {@code itemsMax} items. */
     AnswerRoom(int itemsMax) {
         this.itemsLeft = itemsMax;
     }
@@ -32,13 +32,13 @@ final class AnswerRoom {
         return itemsLeft > 0 && bytesLeft > 0;
     }
 
-    /** An item of so many bytes was told. */
+    /** Counts an item that was added to the answer. */
     void take(long bytes) {
         itemsLeft--;
         bytesLeft -= bytes;
     }
 
-    // ---- what things take, about
+    // ---- estimated sizes
 
     static long bytes(ElementView element) {
         return NUMBERS
@@ -93,7 +93,7 @@ final class AnswerRoom {
         return bytes(path.toString());
     }
 
-    /** In UTF-8, where a character of Java takes up to three bytes. */
+    /** The length in UTF-8, where a Java char takes up to three bytes. */
     private static long bytes(String text) {
         long bytes = 0;
         for (int i = 0; i < text.length(); i++) {

@@ -8,18 +8,18 @@ import io.whatnot.core.state.access.Access;
 import java.util.List;
 
 /**
- * What an entry has brought about.
+ * The effects of applying one log entry.
  *
  * @param timeMillis cluster time now
  * @param revision the revision now
  * @param results one for each request of the entry, in their order
  * @param events what watchers see, in order
- * @param pushes what clients are to be told unasked
- * @param dropped namespaces that are gone; watches in them are over
+ * @param pushes notifications to push to clients
+ * @param dropped the dropped namespaces; their watches end
  * @param accessChanges users and roles after each change of them, in order
- * @param actors who sent each request, as of when it was answered; empty without access control
- * @param waitMillis how long each request for a lease had waited that was granted after a wait
- * @param holdMillis how long each lease had been held that ended
+ * @param actors the sender of each request at the time of its answer; empty without access control
+ * @param waitMillis the wait time of each queued request that was granted
+ * @param holdMillis the hold time of each lease that ended
  */
 public record Applied(
         long timeMillis,
@@ -32,7 +32,7 @@ public record Applied(
         List<Actor> actors,
         List<Long> waitMillis,
         List<Long> holdMillis) {
-    /** Without access control, and without times. */
+    /** Creates an instance without access control data, wait times or hold times. */
     public Applied(
             long timeMillis,
             long revision,
@@ -44,10 +44,10 @@ public record Applied(
     }
 
     /**
-     * What became of a request that waited, or of a lease that ended without its holder's asking.
+     * The outcome of a waiting request, or the end of a lease that its holder did not release.
      *
      * @param id the request or lease; sequence 0 if it is about the session itself
-     * @param result what became of it
+     * @param result the outcome
      */
     public record Push(LeaseId id, Result result) {}
 
@@ -55,15 +55,15 @@ public record Applied(
      * A namespace that was dropped.
      *
      * @param namespace its name
-     * @param revision when
+     * @param revision the revision of the drop
      */
     public record Dropped(String namespace, long revision) {}
 
     /**
      * Users or roles have changed.
      *
-     * @param revision when
-     * @param access as they are from then on
+     * @param revision the revision of the change
+     * @param access the users and roles after the change
      */
     public record AccessChange(long revision, Access access) {}
 }

@@ -4,15 +4,15 @@ import io.whatnot.core.model.AbsolutePath;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that happens when cluster time gets there. Ordered by time, then kind, then id: so all nodes fire the same
- * deadlines in the same order, whenever they learn of the time.
+ * A timer in cluster time. Deadlines are ordered by time, then kind, then id. So all nodes fire the same deadlines in
+ * the same order, no matter when they learn the time.
  *
  * @param atMillis when, in cluster time
- * @param kind what
- * @param session whose; 0 of an element's
- * @param sequence of a lease or wait; else 0
- * @param namespace of an element's or a sweep's; else empty
- * @param path of an element's or a sweep's; else null
+ * @param kind what expires
+ * @param session the session of a SESSION, LEASE or WAIT deadline; otherwise 0
+ * @param sequence the sequence of the lease or waiting request; otherwise 0
+ * @param namespace the namespace of the element or sweep; otherwise empty
+ * @param path the path of the element or sweep; otherwise null
  */
 record Deadline(
         long atMillis,
@@ -22,8 +22,8 @@ record Deadline(
         String namespace,
         @Nullable AbsolutePath path) implements Comparable<Deadline> {
     /**
-     * What ends, in the order of ends at the same time: a lease that ends, or a recovery, may yet serve a wait, and either
-     * may keep something from being swept away.
+     * Deadlines with the same time fire in this order. The end of a lease or recovery can still grant a waiting request
+     * before it times out, and can keep a sweep from pruning an element.
      */
     enum Kind {
         SESSION,

@@ -19,7 +19,7 @@ import io.whatnot.core.state.tree.Elements;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Registers, writes and deletes elements, past the locks of others. */
+/** Registers, writes and deletes elements, unless another owner's lock forbids it. */
 final class ElementCommands {
     private ElementCommands() {}
 
@@ -53,7 +53,7 @@ final class ElementCommands {
         throw new AssertionError(command);
     }
 
-    /** What a command is about, as far as is known before it is carried out. */
+    /** The target that a command changes, as far as it is known before execution. */
     private static Target changed(ElementCommand command) {
         boolean below = command instanceof ElementCommand.RegisterUnique
                 || (command instanceof ElementCommand.Delete delete && delete.recursive());
@@ -94,7 +94,7 @@ final class ElementCommands {
         return new Result.Registered(new Revision(step.revision()), path);
     }
 
-    /** The child's path. Only who guessed the revision can have made one of that name; then the next index is taken. */
+    /** An unused child path. If a client guessed the revision and took the name, the next index is used. */
     private static AbsolutePath freeChild(Step step, ElementCommand.RegisterUnique unique) {
         Revision next = new Revision(step.nextRevision());
         int index = 0;
@@ -142,7 +142,7 @@ final class ElementCommands {
                 add(step, actor, namespace, parent, Value.NONE);
             }
         }
-        if (path.isRoot()) { // of a new namespace it came to be just now
+        if (path.isRoot()) { // the root of a new namespace was created just above
             before = state.elements.get(namespace, path);
             element = written(step, request, put, before, revision);
         }
@@ -156,7 +156,7 @@ final class ElementCommands {
         return new Result.Written(new Revision(revision), element.version());
     }
 
-    /** What a put makes of what was there. */
+    /** The element as it is after the put. */
     private static Element written(
             Step step, Request request, ElementCommand.Put put, @Nullable Element before, long revision) {
         return new Element(

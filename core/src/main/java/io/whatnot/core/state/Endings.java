@@ -23,26 +23,26 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What crosses the concerns of the state: the end of a session, and of a namespace, with all that is theirs. Each is spelled out
- * here, in the order in which watchers see it.
+ * Ends sessions and drops namespaces, with everything that belongs to them. Both affect several parts of the state. The
+ * steps are in the order in which watchers see them.
  */
 final class Endings {
     private Endings() {}
 
-    /** A session has run out. */
+    /** Ends a session that has expired. */
     static void expireSession(Step step, long id) {
         endSession(step, step.state.sessions.require(id), Cause.SESSION_ENDED);
     }
 
     /**
-     * Ends a session and all that it owns, in one revision: its leases, its waiting requests, its ephemeral elements,
-     * deepest first, itself; then grants to those in line what became free.
+     * Ends a session in one revision, with its leases, waiting requests and ephemeral elements (deepest first). Then
+     * grants the freed targets to waiting requests.
      */
     static void endSession(Step step, Session session, Cause cause) {
         State state = step.state;
         step.revision();
         List<Grants.Freed> freed = new ArrayList<>();
-        // First what waits: as long as its owner does, each end of a lease looks at all that the owner holds.
+        // Withdraw requests first: while an owner waits, ending each of its leases scans all that it holds.
         for (WaitingRequest waiting : state.locks.waitingOf(session.id())) {
             freed.addAll(Leases.withdraw(state, waiting));
         }
@@ -73,8 +73,8 @@ final class Endings {
     }
 
     /**
-     * Drops a namespace in one revision: its policies, the leases and claims in it, the requests that wait in it, its elements,
-     * its pools, itself; then grants to those in line elsewhere.
+     * Drops a namespace in one revision, with its policies, leases, claims, waiting requests, elements and pools. Then
+     * grants the requests in other namespaces that no longer need to wait.
      */
     static Result dropNamespace(Step step, Request request, String namespace, Cause cause) {
         State state = step.state;
@@ -84,7 +84,7 @@ final class Endings {
         List<Grants.Freed> freed = new ArrayList<>();
         for (Lease lease : leasesIn(state, namespace)) {
             freed.addAll(Leases.endLease(step, lease, cause));
-            Leases.tellLost(step, lease, cause); // nobody released it by name
+            Leases.tellLost(step, lease, cause); // the holder did not release it explicitly
         }
         Refused gone = Namespaces.noSuch(namespace);
         for (LockTrace.Obstacle waiting :
@@ -94,9 +94,9 @@ final class Endings {
         Registrations.deleteAll(step, namespace, AbsolutePath.ROOT, cause, actor);
         PoolRules.forgetAll(state, namespace);
         state.elements.dropNamespace(namespace);
-        state.locks.cutDeadlocksIn(namespace, true); // as in any that is made anew under its name
+        state.locks.cutDeadlocksIn(namespace, true); // the default, for a new namespace with this name
         step.dropped(namespace);
-        Leases.grantAfter(step, freed); // in other namespaces, whose owners waited in this
+        Leases.grantAfter(step, freed); // owners that waited here may have blocked other namespaces
         return new Result.Done(new Revision(step.revision()));
     }
 }

@@ -31,8 +31,8 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
 /**
- * Reads an image back into a state. Nothing becomes visible of an image that is cut short, altered, or of an unknown
- * format: reading it throws.
+ * Reads a state from an image. If the image is truncated, altered or of an unknown format, reading throws and no
+ * partial state becomes visible.
  */
 public final class ImageReader {
     private final State state = State.empty(Settings.DEFAULT);
@@ -44,15 +44,17 @@ public final class ImageReader {
         this.levelMax = levelMax;
     }
 
-    /** The state of which {@link ImageWriter} wrote the image.
+    /**
+     * Reads the state from an image that {@link ImageWriter} wrote.
      *
-     * @throws IOException if the stream does, or what is in it is not a whole image
-     * @throws UnsupportedLevelException if it is of a feature level that this software doesn't know */
+     * @throws IOException if the stream fails or does not contain a complete image
+     * @throws UnsupportedLevelException if this software does not support the image's feature level
+     */
     public static State read(InputStream in) throws IOException {
         return read(in, FeatureLevel.NEWEST);
     }
 
-    /** The same for software that supports feature levels up to that one. */
+    /** Reads an image as software that supports feature levels up to {@code levelMax}. */
     public static State read(InputStream in, int levelMax) throws IOException {
         CheckedInputStream checked = new CheckedInputStream(in, new CRC32C());
         ImageReader reader = new ImageReader(levelMax);
@@ -69,7 +71,7 @@ public final class ImageReader {
             throw new IOException("the image is damaged: its checksum is " + Integer.toHexString(found)
                     + ", but should be " + Integer.toHexString(expected));
         }
-        if (reader.isTooNew()) { // and is whole: no damage passes for a newer version
+        if (reader.isTooNew()) { // after the checksum, so that damage is not mistaken for a newer version
             throw UnsupportedLevelException.of("the image is of", reader.state.foundedLevel, levelMax);
         }
         return reader.state.publish();
@@ -95,7 +97,7 @@ public final class ImageReader {
         return state.foundedLevel > levelMax;
     }
 
-    /** Takes a record in; false when it was the last. */
+    /** Applies a record; returns false for the last record. */
     private boolean apply(V1Log.Record record) throws IOException {
         if (isTooNew() && record.getKindCase() != V1Log.Record.KindCase.END) {
             return true;
@@ -155,7 +157,7 @@ public final class ImageReader {
         }
         state.foundedLevel = level;
         if (isTooNew()) {
-            return; // what else it says is not for this version to understand
+            return; // this version can't interpret the other fields
         }
         state.timeMillis = header.getTime();
         state.revision = header.getRevision();

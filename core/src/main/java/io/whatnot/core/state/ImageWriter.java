@@ -26,8 +26,8 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
 /**
- * Writes a published state down: everything that {@link ImageReader} needs to make a replica that goes on exactly as
- * this one would. Equal states give equal bytes. Writing takes nothing from whoever applies further entries.
+ * Writes a published state as an image, from which {@link ImageReader} builds a replica that behaves identically. Equal
+ * states give equal bytes. Writing does not block the thread that applies entries.
  */
 public final class ImageWriter {
     static final int FORMAT = 1;
@@ -41,7 +41,8 @@ public final class ImageWriter {
 
     /** Writes an image and flushes; does not close.
      *
-     * @throws IOException if the stream does */
+     * @throws IOException if the stream fails
+     */
     public static void write(State state, OutputStream out) throws IOException {
         CheckedOutputStream checked = new CheckedOutputStream(out, new CRC32C());
         new ImageWriter(checked).writeAll(state);
@@ -267,7 +268,7 @@ public final class ImageWriter {
                 .setEventBytesMax(settings.eventBytesMax())
                 .setStateBytesMax(settings.stateBytesMax())
                 .setNamespacesByUse(settings.namespacesByUse());
-        if (!settings.rates().equals(Rates.NONE)) { // an older version knows nothing of them
+        if (!settings.rates().equals(Rates.NONE)) { // older versions don't know rate limits
             message.setRates(rates(settings.rates()));
         }
         return message.build();

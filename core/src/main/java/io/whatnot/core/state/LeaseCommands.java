@@ -16,7 +16,7 @@ import io.whatnot.core.state.lock.Owner;
 import io.whatnot.core.state.lock.WaitingRequest;
 import java.util.List;
 
-/** Commands about leases: asking for one, renewing it, releasing it, and taking a request back. */
+/** Acquires, renews and releases leases, and cancels requests for them. */
 final class LeaseCommands {
     private LeaseCommands() {}
 

@@ -25,26 +25,23 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens to leases and to the requests that wait for one: how they are granted, renewed and ended, and what that means for
- * sessions, deadlines and watchers.
+ * Grants, renews and ends leases and waiting requests, and updates the sessions, deadlines and events they affect.
  */
 final class Leases {
     private Leases() {}
 
     /**
-     * Whether the command is kept under its own sequence as a lease or a waiting request, rather than its answer among
-     * the session's answers.
+     * Whether the request is stored as a lease or waiting request, so that the session need not store its answer.
      */
     static boolean isKeptAsLease(Result answer) {
         return answer instanceof Result.Granted || answer instanceof Result.Queued;
     }
 
-    /** What an acquire that was answered before is answered again: the lease as it is now, or its place in line now. */
+    /** The answer to a repeated acquire: the current lease or queue position; null if there is neither. */
     static @Nullable Result answerTo(State state, LeaseId id) {
         Lease lease = state.locks.lease(id);
         if (lease != null) {
-            // Nobody who does not hold it already is told so while somebody else may have got it, and that be
-            // forgotten.
+            // During recovery, confirm only reclaimed leases: a later grant may have been lost.
             return RecoveryRules.isUsable(state, id) ? granted(lease) : state.recoveringRefusal();
         }
         WaitingRequest waiting = state.locks.waiting(id);
@@ -52,12 +49,12 @@ final class Leases {
     }
 
     /**
-     * Cuts all deadlocks among those who wait: of each the youngest request fails. There are none but where one came about
-     * otherwise than by a request that would wait: by a lease that is reclaimed for an owner who waits, or before the cluster
-     * was at the level that knows them; or stood because they were not to be cut.
+     * Breaks all existing deadlocks by failing the youngest request of each. A new request that would cause a deadlock
+     * is refused, so existing ones have other causes. For example, a lease was reclaimed for a waiting owner, the
+     * feature level had no deadlock detection, or deadlock breaking was switched off.
      *
-     * <p>Those fail who would have been refused, had all who wait come one after the other as they did. Below the level that
-     * lets deadlocks stand it goes from the youngest on, which may fail more.
+     * <p>The requests that fail are those that would be refused if all requests arrived again in the same order. Below
+     * the level {@code NAMESPACE_SETTINGS}, the search starts at the youngest request and may fail more requests.
      */
     static void cutDeadlocks(Step step) {
         State state = step.state;
@@ -101,7 +98,7 @@ final class Leases {
                 new Detail.Deadlock(deadlock.size(), shown));
     }
 
-    /** Refuses so many targets more for a session that has as much as it may have. */
+    /** Refuses the additional targets if the session would exceed its limit, or the state is full. */
     static @Nullable Refused refuseToHoldMore(State state, long id, int targets) {
         Session session = state.sessions.require(id);
         if (session.owned() + session.ends().size() + targets > state.settings.ownedMax()) {
@@ -116,7 +113,7 @@ final class Leases {
         return state.refuseGrowth();
     }
 
-    /** Moves the deadline of a lease to that ttl from now; 0: it has none. */
+    /** Sets the deadline of a lease to now plus the ttl. A ttl of 0 means that the lease has no deadline. */
     static Lease renewed(State state, Lease lease, long ttlMillis) {
         if (ttlMillis == 0) {
             return lease;
@@ -129,10 +126,10 @@ final class Leases {
         return renewed;
     }
 
-    /** Grants a request that may be: whatever it took while it waited is given back or becomes the lease's. */
+    /** Turns a grantable request into a lease. The caller has already counted its targets for the session. */
     static Result grant(Step step, WaitingRequest request) {
         State state = step.state;
-        // An owner of its own asks once, so it holds nothing yet.
+        // An owner without a label sends only one request, so it holds nothing yet.
         long token = request.owner().label().isEmpty()
                 ? 0
                 : state.locks.coveringToken(request.namespace(), request.targets(), request.owner());
@@ -154,7 +151,7 @@ final class Leases {
         return granted(lease);
     }
 
-    /** Grants a lease that was forgotten, as it was. */
+    /** Restores a lost lease with its original token. */
     static Lease regrant(Step step, LeaseId id, LeaseCommand.Acquire asked, Owner owner, long token) {
         State state = step.state;
         Lease lease = new Lease(
@@ -180,7 +177,7 @@ final class Leases {
         return lease;
     }
 
-    /** Grants to those in line, by arrival; while recovering to nobody. */
+    /** Grants waiting requests in order of arrival. Grants nothing during recovery. */
     static void grantAll(Step step, Grants grants) {
         if (step.state.isRecovering()) {
             return;
@@ -193,14 +190,14 @@ final class Leases {
         }
     }
 
-    /** Grants to those in line what became free. */
+    /** Grants the freed targets to waiting requests. */
     static void grantAfter(Step step, List<Grants.Freed> freed) {
         if (step.state.locks.waitingCount() > 0) {
             grantAll(step, step.state.locks.grantsAfter(freed));
         }
     }
 
-    /** Ends leases, tells holders that did not ask for it, and grants to those in line what became free. */
+    /** Ends leases, notifies holders that did not release them, and grants the freed targets. */
     static void endLeases(Step step, List<Lease> leases, Cause cause) {
         List<Grants.Freed> freed = new ArrayList<>();
         for (Lease lease : leases) {
@@ -212,7 +209,7 @@ final class Leases {
         grantAfter(step, freed);
     }
 
-    /** Ends a lease; tells what became free. Its holder is another's affair. */
+    /** Ends a lease and returns the freed targets. Does not notify the holder. */
     static List<Grants.Freed> endLease(Step step, Lease lease, Cause cause) {
         State state = step.state;
         Actor actor = actor(state, lease.id().session());
@@ -228,7 +225,7 @@ final class Leases {
         return freed(state, lease.namespace(), lease.targets(), elsewhere);
     }
 
-    /** Tells a holder that its lease has ended, and again whenever it asks, until it knows. */
+    /** Notifies the holder that its lease has ended, and keeps that answer until the client acknowledges it. */
     static void tellLost(Step step, Lease lease, Cause cause) {
         Refused lost = new Refused(
                 ErrorCode.LEASE_LOST,
@@ -238,7 +235,7 @@ final class Leases {
         step.push(lease.id(), lost);
     }
 
-    /** Takes a request out of line; tells what is waited for no more. */
+    /** Removes a request from the queue and returns the targets it waited for. */
     static List<Grants.Freed> withdraw(State state, WaitingRequest waiting) {
         boolean elsewhere = state.locks.isWaitedFor(waiting);
         state.locks.withdraw(waiting);
@@ -248,7 +245,7 @@ final class Leases {
         return freed(state, waiting.namespace(), waiting.targets(), elsewhere);
     }
 
-    /** Takes a request out of line and tells its client why. */
+    /** Removes a request from the queue and sends its client the reason. */
     static List<Grants.Freed> fail(Step step, WaitingRequest waiting, Refused why) {
         List<Grants.Freed> freed = withdraw(step.state, waiting);
         step.state.sessions.noteEnd(waiting.id().session(), waiting.id().sequence(), why);
@@ -256,7 +253,7 @@ final class Leases {
         return freed;
     }
 
-    /** A request has waited as long as it would. */
+    /** Fails a request whose wait has timed out. */
     static void timeOut(Step step, LeaseId id) {
         WaitingRequest waiting = step.state.locks.waiting(id);
         if (waiting == null) {
@@ -269,7 +266,7 @@ final class Leases {
         grantAfter(step, fail(step, waiting, timeout));
     }
 
-    /** A lease has run out. */
+    /** Ends a lease that has expired. */
     static void expire(Step step, LeaseId id) {
         Lease lease = step.state.locks.lease(id);
         if (lease == null) {
@@ -280,7 +277,7 @@ final class Leases {
 
     private static List<Grants.Freed> freed(State state, String namespace, List<Target> targets, boolean elsewhere) {
         if (state.locks.waitingCount() == 0) {
-            return List.of(); // it matters to nobody
+            return List.of(); // no request waits
         }
         List<Grants.Freed> freed = new ArrayList<>(targets.size());
         for (Target target : targets) {

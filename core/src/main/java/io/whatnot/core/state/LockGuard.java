@@ -21,8 +21,8 @@ final class LockGuard {
     private LockGuard() {}
 
     /**
-     * Refuses a change of elements that somebody else's lock, or the end of the lease it names, forbids. The change is
-     * taken as an EXCLUSIVE request on all targets that has to be granted for an instant; the first is what it is about.
+     * Refuses a change if another owner's lock forbids it, or if the lease it names has ended or does not cover it. The
+     * change counts as a momentary EXCLUSIVE request on all targets. The first target is the command's own path.
      */
     static @Nullable Refused refuseMutation(
             State state, Request request, String namespace, long leaseSequence, List<Target> targets) {

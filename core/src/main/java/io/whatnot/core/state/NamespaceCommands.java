@@ -13,7 +13,7 @@ import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.lock.LockTrace;
 import java.util.List;
 
-/** Makes namespaces, and drops those in which nobody else holds a lock. */
+/** Creates namespaces, and drops them unless another session holds a lock in them. */
 final class NamespaceCommands {
     private NamespaceCommands() {}
 

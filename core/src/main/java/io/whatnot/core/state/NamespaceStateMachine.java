@@ -30,15 +30,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The coordination service as a function: applied to the same entries it gives the same state, answers and events, on
- * every node and in every run.
+ * The deterministic state machine of the service. The same entries give the same state, answers and events on every
+ * node and in every run.
  *
- * <p>One thread applies. The state it publishes after each entry never changes again: any thread may read it, for as
- * long as it likes, without a lock.
+ * <p>A single thread applies entries. The state published after each entry is immutable, so any thread may read it at
+ * any time without a lock.
  *
- * <p>A command that throws, which is a bug, is rolled back and answered INTERNAL with an id, on all nodes alike; the
- * others of its entry go on. An {@link Error} other than an assertion's is the machine's and goes to the caller, who is
- * to stop the node.
+ * <p>If a command throws, which is a bug, every node rolls it back and answers INTERNAL with an id. The other commands
+ * of the entry still run. An {@link Error} other than an assertion failure is local to this machine. It propagates to
+ * the caller, which must stop the node.
  */
 public final class NamespaceStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(NamespaceStateMachine.class);
@@ -46,17 +46,17 @@ public final class NamespaceStateMachine {
     private final int levelMax;
     private volatile State state;
 
-    /** Before the first entry of a cluster founded with the usual limits. */
+    /** Creates an empty state machine with the default limits. */
     public NamespaceStateMachine() {
         this(Settings.DEFAULT);
     }
 
-    /** Before the first entry of a cluster founded with these limits. All nodes must be founded with the same. */
+    /** Creates an empty state machine with the given limits, which must be the same on all nodes. */
     public NamespaceStateMachine(Settings founding) {
         this(founding, FeatureLevel.NEWEST);
     }
 
-    /** The same as software that supports feature levels up to that one; it applies no entry that needs a higher one. */
+    /** Creates an empty state machine that applies no entry above the feature level {@code levelMax}. */
     public NamespaceStateMachine(Settings founding, int levelMax) {
         this.levelMax = levelMax;
         state = State.empty(founding).publish();
@@ -67,14 +67,15 @@ public final class NamespaceStateMachine {
         return state;
     }
 
-    /** Goes on from another state, read from an image. */
+    /** Replaces the state with one read from an image. */
     public void restore(State restored) {
         state = restored;
     }
 
     /** Applies the next entry of the log.
      *
-     * @throws UnsupportedLevelException if it takes newer software to do so: nothing of it is applied */
+     * @throws UnsupportedLevelException if the entry needs newer software; no part of it is applied
+     */
     public Applied apply(Entry entry) {
         requireKnown(entry);
         try {
@@ -82,12 +83,12 @@ public final class NamespaceStateMachine {
         } catch (UnsupportedLevelException e) {
             throw e;
         } catch (RuntimeException | AssertionError bug) {
-            // Nothing of it was published. Again, with a way back before each step: that costs more, so only now.
+            // Nothing was published. Retry with a checkpoint before each step, which is too costly to do always.
             return apply(entry, true);
         }
     }
 
-    /** What older software can't even read it must not answer, not even with a refusal: others might. */
+    /** A node must not even refuse a command that is too new for it: newer nodes might answer differently. */
     private void requireKnown(Entry entry) {
         for (Request request : entry.requests()) {
             requireKnown("a command in the log needs", FeatureLevel.neededInTheLog(request.command()));
@@ -132,7 +133,7 @@ public final class NamespaceStateMachine {
                 output.holdMillis);
     }
 
-    /** Who sent a request: its session as it is now or, if the request has ended it, as it was before. */
+    /** The sender of a request, from its current session, or from {@code before} if the request ended the session. */
     private static Actor sender(Request request, Result result, @Nullable Session before, State after) {
         long id = result instanceof Result.Opened opened ? opened.session() : request.session();
         Session now = after.sessions.get(id);
@@ -147,7 +148,7 @@ public final class NamespaceStateMachine {
                 : Actor.CLUSTER;
     }
 
-    /** One entry at work. */
+    /** Applies one entry. */
     private final class Application {
         final Step.Output output = new Step.Output();
         private final boolean careful;
@@ -158,7 +159,7 @@ public final class NamespaceStateMachine {
             this.careful = careful;
         }
 
-        /** The first leader has found out what all nodes support. */
+        /** Sets the initial feature level, which the first leader found that all nodes support. */
         void found(int level) {
             if (level != 0 && !draft.isFounded()) {
                 requireKnown("the cluster is founded at", level);
@@ -166,7 +167,7 @@ public final class NamespaceStateMachine {
             }
         }
 
-        /** Everything whose deadline has passed, each in its own revision. */
+        /** Fires all deadlines that have passed, each in its own revision. */
         void fireDue() {
             for (OrderedMap.Entry<Deadline, Boolean> first = draft.deadlines.first();
                     first != null && first.key().atMillis() <= draft.timeMillis;
@@ -177,7 +178,7 @@ public final class NamespaceStateMachine {
                 try {
                     draft.removeDeadline(deadline);
                     Step step = new Step(draft, output);
-                    if (deadline.kind() != Deadline.Kind.SWEEP) { // which takes one if it finds something
+                    if (deadline.kind() != Deadline.Kind.SWEEP) { // a sweep takes a revision only if it prunes
                         step.revision();
                     }
                     fire(step, deadline);
@@ -259,7 +260,7 @@ public final class NamespaceStateMachine {
         }
     }
 
-    /** The answer to a request: the one it was given before, or else what carrying it out gives. */
+    /** Returns the earlier answer to a repeated request; otherwise executes the request. */
     private Result answer(Step step, Request request) {
         State state = step.state;
         Command command = request.command();
@@ -297,12 +298,15 @@ public final class NamespaceStateMachine {
         return result;
     }
 
-    /** What is refused only for now is asked again, under the same number. */
+    /** Whether the refusal is temporary, so that the client retries with the same sequence. */
     private static boolean isForNow(Result result) {
         return result instanceof Refused refused && refused.code() == ErrorCode.RECOVERING;
     }
 
-    /** What makes room is carried out even where no room is left for its answer: it can be done only so often. */
+    /**
+     * Whether the request frees resources. Such requests run even if the session is at its limit of stored answers,
+     * because their number is bounded.
+     */
     private static boolean isFreeing(State state, Request request) {
         if (request.command() instanceof LeaseCommand.Release release) {
             return state.locks.lease(new LeaseId(request.session(), release.lease())) != null;

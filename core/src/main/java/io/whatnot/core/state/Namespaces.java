@@ -7,11 +7,11 @@ import io.whatnot.core.model.Value;
 import io.whatnot.core.state.tree.Element;
 import org.jspecify.annotations.Nullable;
 
-/** Which namespaces there are and may be; most are made by their first use. */
+/** Creates namespaces and limits their number. Most are created on first use. */
 final class Namespaces {
     private Namespaces() {}
 
-    /** Refuses to use a namespace that is not there and can't be made by first use. */
+    /** Refuses a namespace that does not exist and can't be created on first use. */
     static @Nullable Refused refuseUse(State state, String namespace) {
         if (state.elements.hasNamespace(namespace)) {
             return null;
@@ -19,7 +19,7 @@ final class Namespaces {
         return state.settings.namespacesByUse() ? refuseOneMore(state, namespace) : noSuch(namespace);
     }
 
-    /** Refuses to hold what was held before in a namespace that was forgotten and that there is no room for. */
+    /** Refuses to reclaim a lease if its namespace was lost and the limit does not allow another namespace. */
     static @Nullable Refused refuseToHold(State state, String namespace) {
         return state.elements.hasNamespace(namespace) ? null : refuseOneMore(state, namespace);
     }
@@ -38,7 +38,7 @@ final class Namespaces {
                         + " can't be created; drop some, or raise the setting namespacesMax");
     }
 
-    /** Makes the namespace, at the step's revision, if it is not there. */
+    /** Creates the namespace at the step's revision, unless it exists. */
     static void createIfMissing(Step step, String namespace) {
         if (!step.state.elements.hasNamespace(namespace)) {
             long revision = step.revision();

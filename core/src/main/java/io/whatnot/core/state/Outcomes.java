@@ -11,11 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** What has become of everything a session asked for, for a client that may have missed being told. */
+/** The outcomes of a session's lease requests, for a client that may have missed notifications. */
 public final class Outcomes {
     private Outcomes() {}
 
-    /** One push for each lease, waiting request and unacknowledged end; or one that the session has ended. */
+    /** Returns a push for each lease, waiting request and unacknowledged ending, or one if the session has ended. */
     public static List<Applied.Push> of(State state, long id) {
         Session session = state.sessions.get(id);
         if (session == null) {

@@ -21,8 +21,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes semaphore pools, resizes and removes them, and settles what that means for those who hold claims on them and those who
- * wait. Claims themselves are leases: {@link LeaseCommands}.
+ * Creates, resizes and removes semaphore pools, and updates their held and waiting claims. Claims themselves are
+ * leases: see {@link LeaseCommands}.
  */
 final class PoolCommands {
     private PoolCommands() {}
@@ -52,7 +52,7 @@ final class PoolCommands {
         throw new AssertionError(command);
     }
 
-    /** A change of a pool is one of all that it serves, or did. */
+    /** Changing a pool counts as changing all paths that it serves, before or after the change. */
     private static @Nullable Refused refuse(
             State state, Request request, PoolCommand command, Pools.@Nullable Pool pool) {
         String namespace = command.namespace();
@@ -119,8 +119,8 @@ final class PoolCommands {
     }
 
     /**
-     * What a new size means for those who wait: who wants more fails, and who can be is granted, by arrival. With a pool of
-     * one, wait-for edges come and go, so that others may pass, or wait for each other.
+     * Applies a new size to waiting claims: fails those that are too large, and grants others in order of arrival. Only
+     * a pool of size 1 has wait-for edges, so a resize can also unblock other requests or cause a deadlock.
      */
     private static Result changed(Step step, Pools.Place place, long size, List<Grants.Freed> freed) {
         State state = step.state;
@@ -156,7 +156,7 @@ final class PoolCommands {
         }
         state.locks.pools().remove(place);
         state.noteActivity(place.namespace(), place.path(), false);
-        Leases.grantAfter(step, freed); // of locks, whose owners waited for the pool
+        Leases.grantAfter(step, freed); // owners that waited for the pool may have blocked lock requests
         return new Result.Done(new Revision(step.revision()));
     }
 
@@ -169,7 +169,7 @@ final class PoolCommands {
         return freed;
     }
 
-    /** Refuses to end so many claims that their events could not be told in one revision. */
+    /** Refuses to end a pool's claims if the events would exceed the limit for one revision. */
     private static @Nullable Refused refuseManyEnds(State state, Pools.Place place) {
         Pools.Pool pool = state.locks.pools().at(place);
         long count = pool == null ? 0 : pool.claims().size();

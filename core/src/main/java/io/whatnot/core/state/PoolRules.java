@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 final class PoolRules {
     private PoolRules() {}
 
-    /** Takes away the pools of a namespace in which nothing is held and nobody waits. */
+    /** Removes all pools of a namespace. They must have no held or waiting claims. */
     static void forgetAll(State state, String namespace) {
         Pools pools = state.locks.pools();
         pools.in(namespace).forEach(pool -> pools.remove(pool.key()));
     }
 
-    /** Refuses a claim that no pool serves, or that is more than its pool has. */
+    /** Refuses a claim that no pool serves, or that is larger than its pool. */
     static @Nullable Refused refuseClaim(State state, String namespace, Target claim) {
         Pools.Place place = state.locks.pools().serving(namespace, claim.path());
         if (place == null) {
@@ -40,7 +40,7 @@ final class PoolRules {
         return claim.slots() <= size ? null : tooLarge(claim.servedBy(place.path()), size);
     }
 
-    /** The claim, served by the pool that does so now. */
+    /** Returns the claim bound to the pool that currently serves its path. */
     static Target served(State state, String namespace, Target claim) {
         return claim.servedBy(Objects.requireNonNull(state.locks.pools().serving(namespace, claim.path()))
                 .path());

@@ -122,7 +122,7 @@ final class PruneCommands {
         return state.refuseGrowth();
     }
 
-    /** The policy above holds again for something that may be idle enough already. */
+    /** Schedules a sweep for the ancestor's policy, which applies again to elements that may already be idle. */
     private static void sweepSoon(State state, String namespace, AbsolutePath path) {
         OrderedMap.Entry<AbsolutePath, Policy> above = state.policies.inForce(namespace, path);
         if (above != null && !above.value().never()) {

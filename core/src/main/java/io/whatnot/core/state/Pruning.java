@@ -20,24 +20,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pruning: which policies there are, what counts as having to do with an element, and the sweeps that remove what is idle.
+ * Manages pruning policies and the sweeps that remove idle elements.
  *
- * <p>Nothing is removed before it was idle for as long as its policy says. After that it is removed by the next sweep: as
- * soon as it may, but an element is looked at no more than {@link #SWEEPS} times in that while, and a sweep that has more to
- * look at than one entry may goes on in later ones. So a policy costs the apply thread at most {@link #LOOKS_MAX} looks an
- * entry, whatever the number of elements and policies, and an element with a policy {@link #SWEEPS} looks per idle time.
+ * <p>The first sweep after an element has been idle for its policy's idle time removes it; it is never removed earlier.
+ * Sweeps run as early as possible, but visit an element at most {@link #SWEEPS} times per idle time. The apply thread
+ * visits at most {@link #LOOKS_MAX} elements per entry, however many elements and policies exist. A longer sweep
+ * continues in later entries.
  */
 final class Pruning {
-    /** How many elements are removed in one revision. */
+    /** The maximum number of elements removed in one revision. */
     static final int PRUNED_MAX = 1_000;
 
-    /** How many elements are looked at while an entry is applied. */
+    /** The maximum number of elements visited per log entry. */
     static final int LOOKS_MAX = 2_000;
 
-    /** How many sweeps there are at most while an element becomes idle enough. */
+    /** The maximum number of sweeps per idle time. */
     static final int SWEEPS = 16;
 
-    /** How long a sweep waits that has used up what an entry may look at; one that had no turn waits half as long. */
+    /** The pause of a sweep that used up the entry's budget. A sweep that got no budget waits half as long. */
     private static final long PAUSE_MILLIS = 20;
 
     private Pruning() {}
@@ -46,7 +46,7 @@ final class Pruning {
         return Math.max(activeMillis, policy.sinceMillis());
     }
 
-    /** Removes what is idle where a policy holds, as much as may be in one go, and settles when to look again. */
+    /** Removes one batch of idle elements under a policy, and schedules the next sweep. */
     static void sweep(Step step, String namespace, AbsolutePath path) {
         State state = step.state;
         Policy policy = state.policies.at(namespace, path);
@@ -54,7 +54,7 @@ final class Pruning {
             throw new IllegalStateException("a sweep is due at " + path + " in " + namespace + " without a policy");
         }
         long now = step.now();
-        if (state.isRecovering()) { // nobody knows what is locked
+        if (state.isRecovering()) { // the cluster does not know which paths are locked
             long until = state.recoveringUntilMillis;
             put(
                     state,
@@ -115,7 +115,7 @@ final class Pruning {
         }
     }
 
-    /** What goes by a policy, and when the next may. */
+    /** Decides which elements a policy prunes, and tracks when the next element can be due. */
     private static final class Sweep implements IdleSearch.Rule {
         private final State state;
         private final String namespace;
@@ -172,7 +172,7 @@ final class Pruning {
         }
     }
 
-    /** Takes all policies of a namespace away. */
+    /** Removes all policies of a namespace. */
     static void forgetAll(State state, String namespace) {
         List<AbsolutePath> paths = new ArrayList<>();
         state.policies.in(namespace).forEach(policy -> paths.add(policy.key()));
@@ -183,7 +183,7 @@ final class Pruning {
         return Deadline.ofSweep(policy.dueMillis(), namespace, path);
     }
 
-    /** A page of the policies of a namespace that is there. */
+    /** A page of the policies of a namespace. */
     static Result list(State state, Query.PrunePolicies query) {
         OrderedMap<AbsolutePath, Policy> all = state.policies.in(query.namespace());
         AbsolutePath after = query.after();
@@ -201,7 +201,7 @@ final class Pruning {
         return new Result.PrunePolicies(new Revision(state.revision), page, rest.hasNext());
     }
 
-    /** The policy in force for a registered element, and how idle that is; null if there is none. */
+    /** The policy that applies to a registered element, and the element's idle time; null without a policy. */
     static @Nullable PruneView view(State state, String namespace, AbsolutePath path) {
         OrderedMap.Entry<AbsolutePath, Policy> inForce = state.policies.inForce(namespace, path);
         if (inForce == null) {
@@ -213,6 +213,6 @@ final class Pruning {
                 inForce.key(),
                 policy.idleAfterMillis(),
                 policy.retainValues(),
-                Math.max(0, state.timeMillis - since)); // of a recovery that has not ended
+                Math.max(0, state.timeMillis - since)); // during recovery, since can be in the future
     }
 }

@@ -20,12 +20,12 @@ import java.util.OptionalLong;
 public final class Queries {
     private Queries() {}
 
-    /** The answer to a query of somebody who may see everything; a page of a listing bears no view yet. */
+    /** Answers a query without access checks. A page of a listing has no view yet. */
     public static Result answer(State state, Query query) {
         return answer(state, query, Viewer.OF_EVERYTHING);
     }
 
-    /** The answer to a query, as far as its viewer may see it. */
+    /** Answers a query with only the data that the viewer may read. */
     public static Result answer(State state, Query query, Viewer viewer) {
         Refused denied = viewer.refuse(state, query);
         if (denied != null) {
@@ -89,7 +89,7 @@ public final class Queries {
         throw new AssertionError(query);
     }
 
-    /** Where the first change would make a namespace, one that is not there yet is read as one in which nothing is registered. */
+    /** If namespaces are created on first use, a missing namespace reads as empty. */
     private static boolean isReadable(State state, String namespace) {
         return state.elements.hasNamespace(namespace) || state.settings.namespacesByUse();
     }
@@ -103,7 +103,7 @@ public final class Queries {
                         .map(e -> e.view(get.path()).pruned(Pruning.view(state, get.namespace(), get.path()))));
     }
 
-    /** Of those that the viewer may read. */
+    /** The closest element that the viewer may read. */
     private static Result closest(State state, Query.Closest closest, Viewer viewer) {
         Elements.Placed placed = state.elements.closest(closest.namespace(), closest.path());
         while (!viewer.mayRead(closest.namespace(), placed.path())) {
@@ -167,7 +167,7 @@ public final class Queries {
                 held.size() < leases.size() || waiting.size() < requests.size());
     }
 
-    /** All settings that there are at this feature level, and how much of each limit is used where that is known without looking at everything. */
+    /** All settings of this feature level, with the usage of each limit that is known without a full scan. */
     private static Result.Settings settings(State state) {
         List<Result.SettingView> views = new ArrayList<>();
         for (Setting setting : Setting.at(state.level())) {

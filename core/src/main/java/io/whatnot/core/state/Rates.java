@@ -1,16 +1,16 @@
 package io.whatnot.core.state;
 
 /**
- * How fast leases may be asked for, and how many requests may be under way: what the leader refuses by, before the log.
- * Applying does not look at it. Of all of them 0 is no limit; of a burst, as many as the rate.
+ * Limits on the rate of lease requests and on requests in flight. The leader enforces them before it appends to the
+ * log; the state machine ignores them. 0 means no limit, except that a burst of 0 equals its rate.
  *
- * @param identityRate leases asked for a second, by all sessions of a name together
+ * @param identityRate lease requests per second, for all sessions with the same name together
  * @param identityBurst how many at once, after a pause
- * @param sessionRate leases asked for a second by a session
+ * @param sessionRate lease requests per second for one session
  * @param sessionBurst how many at once, after a pause
- * @param pathRate leases asked for a second on a path, by whomever
+ * @param pathRate lease requests per second on one path, from all sessions
  * @param pathBurst how many at once, after a pause
- * @param sessionInFlightMax requests of a session that the leader has taken and not answered
+ * @param sessionInFlightMax requests of a session that the leader has accepted but not answered
  */
 public record Rates(
         int identityRate,
@@ -23,7 +23,7 @@ public record Rates(
     /** No limits. */
     public static final Rates NONE = new Rates(0, 0, 0, 0, 0, 0, 0);
 
-    /** Whether leases may be asked for at any rate. */
+    /** Whether no rate limit applies to lease requests. */
     public boolean isUnlimited() {
         return identityRate == 0 && sessionRate == 0 && pathRate == 0;
     }

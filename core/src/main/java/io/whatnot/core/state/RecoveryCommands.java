@@ -28,12 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a cluster does that has re-formed after a majority of its voters had lost their memory: a new epoch begins, and
- * until every lease that may have been forgotten has run out, nothing is granted and nothing changed, but to those who
- * reclaim what they hold, and by them under it. So locks exclude, and their tokens grow, over a loss of all memory.
+ * Recovers a cluster that re-formed after a majority of its voters lost their state. A new epoch begins. Until every
+ * lease that may have been lost has expired, the cluster grants only reclaimed leases and allows changes only under
+ * them. So locks stay exclusive and tokens keep increasing, even if all state is lost.
  */
 final class RecoveryCommands {
-    /** The most voters of which it is remembered that they lost their memory. */
+    /** The maximum number of voters whose loss of state is recorded. */
     static final int REJOINED_MAX = 64;
 
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryCommands.class);
@@ -79,21 +79,21 @@ final class RecoveryCommands {
         state.revision = Revision.startOf(epoch);
         state.noteTtl(command.longestTtlMillis());
         state.reclaimed = OrderedMap.empty();
-        // One more than nothing: so that it is over by a deadline, whatever else there is, and never while it begins.
+        // At least 1 ms, so that recovery always ends through a deadline, and never at the moment it begins.
         state.recoveringUntilMillis = step.now() + Math.max(1, state.longestTtlMillis);
         state.addDeadline(Deadline.ofRecovery(state.recoveringUntilMillis));
         keepSessionsAlive(state);
         return new Result.Done(new Revision(state.revision));
     }
 
-    /** Heartbeats may be among what was forgotten: each session gets the time it had at most, to be reclaimed. */
+    /** Heartbeats may have been lost, so each session gets its full ttl to be reclaimed. */
     private static void keepSessionsAlive(State state) {
         List<Session> sessions = new ArrayList<>();
         state.sessions.all().forEach(session -> sessions.add(session.value()));
         sessions.forEach(session -> SessionRules.keepAlive(state, session));
     }
 
-    /** Everything that may have been forgotten has run out: all is granted that can be, by arrival. */
+    /** Ends recovery once all lost leases have expired, and grants waiting requests in order of arrival. */
     static void end(Step step) {
         RecoveryRules.giveUp(step.state);
         Leases.grantAll(step, step.state.locks.grantsToAll());
@@ -141,7 +141,7 @@ final class RecoveryCommands {
         return new Result.Reclaimed(deadline, leases);
     }
 
-    /** A session that was forgotten comes back under its id, which nobody else has got: revisions have gone on. */
+    /** Recreates a lost session with its old id. Ids are revisions, which only increase, so the id is still free. */
     private static @Nullable Refused remake(State state, SessionCommand.Reclaim reclaim) {
         if (state.sessions.get(reclaim.secret()) != null) {
             return new Refused(
@@ -178,9 +178,9 @@ final class RecoveryCommands {
     }
 
     /**
-     * Grants a lease that was forgotten anew, with the token it had. What is in its way and was not reclaimed was granted
-     * before it, so it had ended by then: that end was forgotten, and takes place now. What was reclaimed stays: one of the
-     * two clients claims what it does not hold. Null if it can't be granted.
+     * Grants a lost lease again, with its original token; returns null if that is not possible. An older conflicting
+     * lease that was not reclaimed must have ended before the original grant. That ending was lost, so it is repeated
+     * now. A conflicting lease that was reclaimed stays: one of the two clients reports a lease it does not hold.
      */
     private static @Nullable Lease regrant(Step step, LeaseId id, SessionCommand.Held held) {
         State state = step.state;
@@ -208,7 +208,7 @@ final class RecoveryCommands {
         state.sessions.forgetEnd(id.session(), id.sequence());
         WaitingRequest waiting = state.locks.waiting(id);
         if (waiting != null) {
-            Leases.withdraw(state, waiting); // that it was granted was forgotten
+            Leases.withdraw(state, waiting); // the request was granted, but the grant was lost
         }
         Leases.endLeases(step, inTheWay, Cause.EXPIRED);
         Namespaces.createIfMissing(step, asked.namespace());
@@ -219,9 +219,8 @@ final class RecoveryCommands {
     }
 
     /**
-     * Whether a claim that was forgotten fits into its pool beside those that were reclaimed. Of other claims nobody knows
-     * whether they are held still; at the end of the recovery there are none. A pool that was forgotten itself has all that
-     * is reclaimed of it, for nobody knows its size.
+     * Whether a lost claim fits into its pool together with the reclaimed claims. Other claims don't count: they may no
+     * longer be held, and none remains after recovery. A lost pool accepts every claim, because its size is unknown.
      */
     private static boolean hasRoomFor(State state, LeaseCommand.Acquire asked) {
         Pools.Pool pool = asked.isClaim() ? state.locks.pools().at(poolOf(asked)) : null;
@@ -244,7 +243,7 @@ final class RecoveryCommands {
                 claim.namespace(), Objects.requireNonNull(claim.targets().get(0).pool()));
     }
 
-    /** Whether it is remembered that a request was refused, or its lease ended otherwise than by running out. */
+    /** Whether the state shows that the request was refused, or that its lease ended other than by expiry. */
     private static boolean isKnownToHaveEnded(State state, LeaseId id) {
         Session session = state.sessions.require(id.session());
         if (session.answers().containsKey(id.sequence())) {
@@ -256,7 +255,7 @@ final class RecoveryCommands {
                         && refused.detail().equals(new Detail.Ended(Cause.EXPIRED)));
     }
 
-    /** That the client was done with these was forgotten. */
+    /** Ends the leases and requests that the client no longer lists: their release or cancellation was lost. */
     private static void giveUpTheRest(Step step, SessionCommand.Reclaim reclaim) {
         State state = step.state;
         Set<Long> outstanding = new TreeSet<>(reclaim.outstanding());

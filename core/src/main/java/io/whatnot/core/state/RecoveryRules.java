@@ -15,28 +15,28 @@ import io.whatnot.core.state.session.Session;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What may be done while a cluster recovers that has lost its memory: nothing is granted and nothing changed, but to those who
- * reclaim what they hold, and by them under it.
+ * The rules while a cluster recovers from lost state: it grants only reclaimed leases, and allows changes only under
+ * them.
  */
 final class RecoveryRules {
     private RecoveryRules() {}
 
-    /** It is over, whatever becomes of those who wait. */
+    /** Ends recovery without granting waiting requests. */
     static void giveUp(State state) {
         state.recoveringUntilMillis = 0;
         state.reclaimed = OrderedMap.empty();
     }
 
     /**
-     * Until when a session may live that is kept alive now. One that has never said what it holds does not outlive the
-     * recovery, for nobody knows whether it still holds what is remembered of it.
+     * The new deadline of a session that is kept alive now. A session that has not reported its leases does not outlive
+     * the recovery, because it may no longer hold the leases recorded for it.
      */
     static long deadlineMillis(State state, Session session) {
         long deadline = state.timeMillis + session.ttlMillis();
         return hasSpoken(state, session.id()) ? deadline : Math.min(deadline, state.recoveringUntilMillis);
     }
 
-    /** Whether what a session may do is known: it is of this epoch, or has said all that it holds; or nothing was forgotten. */
+    /** Whether a session's leases are known: no recovery runs, or it began in this epoch, or has reported them all. */
     private static boolean hasSpoken(State state, long session) {
         return !state.isRecovering()
                 || !state.isOfEarlierEpoch(session)
@@ -51,7 +51,7 @@ final class RecoveryRules {
         }
         if (leaseSequence != 0) {
             LeaseId id = new LeaseId(request.session(), leaseSequence);
-            // One that is not held is refused for that.
+            // LockGuard refuses a lease that is not held.
             return state.locks.lease(id) == null || isReclaimed(state, id) ? null : state.recoveringRefusal();
         }
         boolean under = state.locks.leasesOf(Owner.of(request)).stream()
@@ -59,7 +59,7 @@ final class RecoveryRules {
         return under ? null : state.recoveringRefusal();
     }
 
-    /** A session that has not said what it holds can only be kept alive, or end things: what else it means nobody knows. */
+    /** Until a session has reported its leases, it may only stay alive, close, release, cancel or administer. */
     static boolean mayGoOn(State state, Request request) {
         Command command = request.command();
         return hasSpoken(state, request.session())
@@ -69,12 +69,12 @@ final class RecoveryRules {
                 || command instanceof AdminCommand;
     }
 
-    /** Whether a lease may be used: while recovering only one that its client has said it holds. */
+    /** Whether a lease may be used. During recovery, only reclaimed leases may. */
     static boolean isUsable(State state, LeaseId lease) {
         return !state.isRecovering() || isReclaimed(state, lease);
     }
 
-    /** Whether it is not known that a lease is held, nor that it has ended. */
+    /** Whether the cluster does not know if the lease is held or has ended. */
     static boolean isUncertain(State state, LeaseId lease) {
         return state.isRecovering() && state.reclaimed.get(lease) == null;
     }
@@ -83,14 +83,17 @@ final class RecoveryRules {
         return Boolean.TRUE.equals(state.reclaimed.get(lease));
     }
 
-    /** A lease ends. It does not come back, unless it runs out by what is remembered, for renewals may be forgotten. */
+    /**
+     * Records that a lease has ended and can't be reclaimed. An unreclaimed lease that expires can still be reclaimed,
+     * because its renewals may have been lost.
+     */
     static void ended(State state, LeaseId lease, Cause cause) {
         if (state.isRecovering() && (cause != Cause.EXPIRED || isReclaimed(state, lease))) {
             state.noteReclaimed(lease, false);
         }
     }
 
-    /** A session ends, and does not come back. */
+    /** Records that a session has ended and can't be reclaimed. */
     static void sessionEnded(State state, long session) {
         if (state.isRecovering()) {
             state.noteReclaimed(new LeaseId(session, 0), false);

@@ -12,11 +12,11 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How elements end, by command or by themselves, and what that depends on. */
+/** Deletes elements, and tracks the deadlines and sessions that delete them automatically. */
 final class Registrations {
     private Registrations() {}
 
-    /** An element's ttl has run out, or its session has ended. */
+    /** Deletes an element because its ttl has expired or its session has ended. */
     static void end(Step step, String namespace, AbsolutePath path, Cause cause) {
         Element element = step.state.elements.get(namespace, path);
         if (element == null) {
@@ -25,7 +25,7 @@ final class Registrations {
         deleteAll(step, namespace, path, cause, element.actor());
     }
 
-    /** Deletes an element and all below, deepest first; tells how many. */
+    /** Deletes an element and its subtree, deepest first; returns the number of deleted elements. */
     static int deleteAll(Step step, String namespace, AbsolutePath path, Cause cause, Actor actor) {
         List<Elements.Placed> removed = step.state.elements.remove(namespace, path);
         for (Elements.Placed gone : removed) {
@@ -35,12 +35,12 @@ final class Registrations {
         return removed.size();
     }
 
-    /** Refuses to remove so much that its events could not be told in one revision. */
+    /** Refuses to delete a subtree if the events would exceed the limit for one revision. */
     static @Nullable Refused refuseManyEvents(State state, String namespace, AbsolutePath path) {
         return refuseManyEvents(state, namespace, path, 0, 0);
     }
 
-    /** The same when so many events of so many bytes come besides. */
+    /** The same check for a command that also causes other events. */
     static @Nullable Refused refuseManyEvents(
             State state, String namespace, AbsolutePath path, long otherEvents, long otherBytes) {
         long count = otherEvents + state.elements.countBelow(namespace, path) + (path.isRoot() ? 0 : 1);
@@ -64,7 +64,7 @@ final class Registrations {
                         + " bytes; delete it in steps");
     }
 
-    /** Notes what an element that ends by itself depends on. */
+    /** Records the element's deadline if it has a ttl, and adds it to its session if it is ephemeral. */
     static void remember(State state, String namespace, AbsolutePath path, Element element) {
         if (element.deadlineMillis() != 0) {
             state.addDeadline(Deadline.ofElement(element.deadlineMillis(), namespace, path));

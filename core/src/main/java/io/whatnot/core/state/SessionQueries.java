@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** What is told of sessions, in pages: which there are, and all that one of them holds and waits for. */
+/** Answers paged queries about sessions, their leases and their waiting requests. */
 final class SessionQueries {
     private SessionQueries() {}
 
-    /** Costs what it tells: what a session owns is counted without looking at it. */
+    /** The cost depends on the page size: a session's resources are counted without iterating over them. */
     static Result sessions(State state, Query.Sessions query) {
         List<Result.SessionView> page = new ArrayList<>();
         AnswerRoom room = new AnswerRoom(query.limit());

@@ -21,7 +21,7 @@ final class SessionRules {
         return full;
     }
 
-    /** Moves a session's deadline to its ttl from now; tells it. */
+    /** Sets a session's deadline to now plus its ttl, and returns the deadline. */
     static long keepAlive(State state, Session session) {
         long deadline = RecoveryRules.deadlineMillis(state, session);
         if (deadline != session.deadlineMillis()) {

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings by name, with what each may be set to. The bounds are the build's; they only guard the commands that
- * change settings, which are refused alike on all nodes: to move one takes a feature level.
+ * The names and allowed ranges of the settings. The ranges are compiled in, and are checked only when a command changes
+ * a setting. All nodes must refuse the same commands, so changing a range needs a new feature level.
  */
 public enum Setting {
     NAMESPACES_MAX("namespacesMax", 1, 100_000),
@@ -48,7 +48,7 @@ public enum Setting {
                 .orElse(null);
     }
 
-    /** Those that there are at that feature level. */
+    /** The settings that exist at the given feature level. */
     static List<Setting> at(int level) {
         return Arrays.stream(values())
                 .filter(setting -> level >= FeatureLevel.RATE_LIMITS || !setting.isOfRates())
@@ -59,22 +59,22 @@ public enum Setting {
         return FeatureLevel.RATE_SETTINGS.contains(text);
     }
 
-    /** Its name for users. */
+    /** The name that users see. */
     public String text() {
         return text;
     }
 
-    /** The least it may be set to. */
+    /** The smallest allowed value. */
     public long min() {
         return min;
     }
 
-    /** The most it may be set to. */
+    /** The largest allowed value. */
     public long max() {
         return max;
     }
 
-    /** What it is. */
+    /** Returns the value of this setting in {@code settings}. */
     public long in(Settings settings) {
         return switch (this) {
             case NAMESPACES_MAX -> settings.namespacesMax();

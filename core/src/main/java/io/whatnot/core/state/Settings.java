@@ -10,16 +10,15 @@ import java.util.Map;
  * @param elementsMax registered elements in a namespace
  * @param valueBytesMax bytes of a value
  * @param sessionsMax sessions
- * @param ownedMax targets of leases and waiting requests, and ephemeral elements, of a session; also ends it has not
- *     acknowledged
+ * @param ownedMax per session: targets of leases and waiting requests, ephemeral elements, and unacknowledged endings
  * @param waitersMax requests that wait at a path
  * @param answersMax answers kept for a session
- * @param answerBytesMax about how many bytes they take
+ * @param answerBytesMax estimated bytes of the answers kept for a session
  * @param eventsMax events of one command
- * @param eventBytesMax bytes of them
- * @param stateBytesMax about how many bytes all of the state may take before nothing is added any more
- * @param namespacesByUse whether a namespace is made by its first use
- * @param rates how fast leases may be asked for
+ * @param eventBytesMax bytes of the events of one command
+ * @param stateBytesMax the estimated size in bytes at which the state refuses to grow
+ * @param namespacesByUse whether a namespace is created on first use
+ * @param rates the rate limits for lease requests
  */
 public record Settings(
         int namespacesMax,
@@ -35,11 +34,11 @@ public record Settings(
         long stateBytesMax,
         boolean namespacesByUse,
         Rates rates) {
-    /** What a cluster is founded with. */
+    /** The settings of a new cluster. */
     public static final Settings DEFAULT = new Settings(
             1_000, 1_000_000, 64 << 10, 100_000, 10_000, 10_000, 10_000, 4L << 20, 10_000, 8L << 20, 1L << 30, true);
 
-    /** Without limits of rates. */
+    /** Creates settings without rate limits. */
     public Settings(
             int namespacesMax,
             int elementsMax,
@@ -69,7 +68,7 @@ public record Settings(
                 Rates.NONE);
     }
 
-    /** The same with some settings changed, each within its bounds. */
+    /** Returns a copy with the given values, which must be within their ranges. */
     Settings with(Map<Setting, Long> values) {
         return new Settings(
                 (int) value(Setting.NAMESPACES_MAX, values),

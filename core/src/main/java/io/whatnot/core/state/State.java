@@ -21,14 +21,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All of the replicated state at one moment. Once {@link #publish published} it never changes, and any thread may read
- * it as long as it likes; to go on from it, {@link #edit} it.
+ * The whole replicated state at one moment. Once {@link #publish published} it is immutable, and any thread may read
+ * it. Call {@link #edit} to get a mutable copy.
  */
 public final class State {
-    /** What it takes to remember that something was reclaimed: about. */
+    /** The estimated size of an entry in {@code reclaimed}. */
     private static final long RECLAIMED_BYTES = 100;
 
-    /** While recovering a client is to ask again after so long at most, for what is in its way may end sooner. */
+    /** The longest retry delay during recovery: a request may become possible before the recovery ends. */
     private static final long RETRY_MILLIS_MAX = 1_000;
 
     private final Edit edit;
@@ -43,7 +43,7 @@ public final class State {
     OrderedMap<Deadline, Boolean> broken;
 
     Settings settings;
-    /** 0 until the cluster is founded, or raised by hand: as the first. */
+    /** The feature level. 0, which counts as the first level, until bootstrap or an operator sets it. */
     int foundedLevel;
 
     long timeMillis;
@@ -52,23 +52,23 @@ public final class State {
 
     /** The term in which the cluster last re-formed; 0 if it never did. */
     long epoch;
-    /** When the recovery from that ends, in cluster time; 0 if it is over. */
+    /** When recovery ends, in cluster time; 0 if the cluster is not recovering. */
     long recoveringUntilMillis;
 
     long longestTtlMillis;
-    /** By voter: where it lost its memory last. */
+    /** Each voter's latest rejoin after it lost its state. */
     OrderedMap<String, Rejoined> rejoined;
     /**
-     * While recovering: the leases that were reclaimed, true, and those that have ended since, false; with sequence 0 the
-     * sessions that have said all they hold, true, or have ended, false.
+     * Used during recovery. A lease maps to true if it was reclaimed, and to false if it has ended. Sequence 0 stands
+     * for a session: true if it has reported all its leases, false if it has ended.
      */
     OrderedMap<LeaseId, Boolean> reclaimed;
 
     /**
-     * That a voter which had lost its memory was heard of.
+     * Records that a voter rejoined after it lost its state.
      *
-     * @param incarnation which of its starts
-     * @param term in which term
+     * @param incarnation identifies the start of the voter
+     * @param term the term in which it rejoined
      */
     public record Rejoined(long incarnation, long term) {}
 
@@ -91,7 +91,7 @@ public final class State {
         goOnFrom(from);
     }
 
-    /** Becomes another, whose own edit has ended or which is left alone from now on. */
+    /** Takes over the contents of another state, which must not be changed afterwards. */
     void goOnFrom(State from) {
         elements = new Elements(from.elements, edit);
         policies = new Policies(from.policies, edit);
@@ -112,17 +112,17 @@ public final class State {
         reclaimed = from.reclaimed;
     }
 
-    /** Before the first entry; to be edited. */
+    /** Returns the mutable state before the first entry. */
     static State empty(Settings settings) {
         return new State(new Edit(), settings);
     }
 
-    /** The same state, to be changed. */
+    /** Returns a mutable copy. */
     State edit() {
         return new State(this, new Edit());
     }
 
-    /** Ends all changes to this one. */
+    /** Makes this state immutable. */
     State publish() {
         edit.close();
         return this;
@@ -138,17 +138,17 @@ public final class State {
         return revision;
     }
 
-    /** The term in which the cluster last re-formed after losing its memory; 0 if it never did. */
+    /** The term in which the cluster last re-formed after losing its state; 0 if it never did. */
     public long epoch() {
         return epoch;
     }
 
-    /** Whether the cluster has re-formed and waits for what may have been forgotten to run out. */
+    /** Whether the cluster has re-formed and waits for possibly lost leases to expire. */
     public boolean isRecovering() {
         return recoveringUntilMillis != 0;
     }
 
-    /** A ttl as it is noted of: the least power of two that is not below it; 0 of 0. */
+    /** Rounds a ttl up to a power of two, as the state records it; 0 stays 0. */
     public static long roundedUpTtl(long millis) {
         if (millis <= 1 || millis > 1L << 61) {
             return Math.min(millis, 1L << 61);
@@ -156,17 +156,17 @@ public final class State {
         return Long.highestOneBit(millis - 1) << 1;
     }
 
-    /** When that is over, in cluster time; 0 if it is. */
+    /** When recovery ends, in cluster time; 0 if the cluster is not recovering. */
     public long recoveringUntilMillis() {
         return recoveringUntilMillis;
     }
 
-    /** Of how many sessions and leases it is known, while recovering, that they were reclaimed or have ended. */
+    /** The number of sessions and leases that were reclaimed or have ended during the current recovery. */
     public int reclaimedCount() {
         return reclaimed.size();
     }
 
-    /** Whether a session that is not known may have been forgotten, and can be reclaimed. */
+    /** Whether an unknown session may have been lost, and can be reclaimed. */
     public boolean mayBeReclaimed(long session) {
         return isRecovering() && isOfEarlierEpoch(session) && reclaimed.get(new LeaseId(session, 0)) == null;
     }
@@ -175,7 +175,7 @@ public final class State {
         return session <= Revision.startOf(epoch);
     }
 
-    /** What is not done while recovering. */
+    /** The refusal for a request that is not allowed during recovery. */
     public Refused recoveringRefusal() {
         long left = Math.max(1, recoveringUntilMillis - timeMillis);
         return new Refused(
@@ -190,12 +190,12 @@ public final class State {
         return longestTtlMillis;
     }
 
-    /** Where that voter was last heard of without its memory, or null. */
+    /** The voter's latest rejoin after it lost its state, or null. */
     public @Nullable Rejoined rejoined(String voter) {
         return rejoined.get(voter);
     }
 
-    /** How many entries made it. */
+    /** The number of entries applied so far. */
     public long entries() {
         return entries;
     }
@@ -230,14 +230,15 @@ public final class State {
         return settings;
     }
 
-    /** The feature level that applying follows. */
+    /** The feature level at which entries are applied. */
     public int level() {
         return Math.max(foundedLevel, FeatureLevel.FIRST);
     }
 
     /**
-     * Refuses a command that needs a higher level than this. While a cluster that has lost its memory has not found out what
-     * all nodes support, it is refused for now only, so that claims can be reclaimed and clients wait; null if the level has it.
+     * Refuses a command that needs a higher feature level; otherwise returns null. The refusal is temporary while a
+     * recovering cluster does not yet know which level all nodes support. Clients then wait, and can reclaim their
+     * claims.
      */
     public @Nullable Refused refuseAbove(Command command) {
         int needed = command.minLevel();
@@ -248,12 +249,12 @@ public final class State {
         return isForNow ? recoveringRefusal() : FeatureLevel.refusal(command, level());
     }
 
-    /** Whether the level was settled, by the leader at the founding or by an operator. */
+    /** Whether the feature level was set, by the leader at bootstrap or by an operator. */
     public boolean isFounded() {
         return foundedLevel != 0;
     }
 
-    /** About how much memory it takes: counted alike on all nodes, whatever way they came to it. */
+    /** The estimated memory use in bytes. It is the same on all nodes, however they reached this state. */
     public long bytes() {
         return elements.bytes()
                 + policies.bytes()
@@ -263,7 +264,7 @@ public final class State {
                 + reclaimed.size() * RECLAIMED_BYTES;
     }
 
-    /** Refuses to add anything once the state takes as much as it may; null while there is room. */
+    /** Refuses growth once the state has reached its size limit; null while there is room. */
     @Nullable
     Refused refuseGrowth() {
         long bytes = bytes();
@@ -282,7 +283,7 @@ public final class State {
         return first == null ? Long.MAX_VALUE : first.key().atMillis();
     }
 
-    /** Somebody may hold something for so long from now on. */
+    /** Records the ttl of a session or lease, to track the longest ttl. */
     void noteTtl(long millis) {
         longestTtlMillis = Math.max(longestTtlMillis, roundedUpTtl(millis));
     }
@@ -299,14 +300,14 @@ public final class State {
         reclaimed = reclaimed.put(edit, id, held);
     }
 
-    /** Somebody has to do with a path, or with all below it as well. Noted where there are policies. */
+    /** Records activity at a path and, if {@code below}, in its subtree. Only in namespaces with pruning policies. */
     void noteActivity(String namespace, AbsolutePath path, boolean below) {
         if (!policies.in(namespace).isEmpty()) {
             elements.noteActivity(namespace, path, below, timeMillis);
         }
     }
 
-    /** The same for what is locked, claimed or waited for. */
+    /** Records activity at the targets of a lease or waiting request. */
     void noteActivity(String namespace, List<Target> targets) {
         for (Target target : targets) {
             noteActivity(namespace, target.path(), target.scope() == Scope.PREFIX);
@@ -326,7 +327,7 @@ public final class State {
         return broken.containsKey(deadline);
     }
 
-    /** Takes a deadline out that could not fire, so that it is not tried for ever. */
+    /** Sets aside a deadline that threw an exception, so that it is not retried forever. */
     void breakDeadline(Deadline deadline) {
         deadlines = deadlines.remove(edit, deadline);
         broken = broken.put(edit, deadline, true);

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One command, or one deadline that fires, at work: the state it changes, its revision, and what it brings about. */
+/** The execution of one command or deadline: the state it changes, its revision and its output. */
 final class Step {
     private static final long EVENT_BYTES = 128;
 
@@ -31,7 +31,7 @@ final class Step {
         this.output = output;
     }
 
-    /** What the steps of an entry have brought about so far. */
+    /** The output of an entry's steps so far. */
     static final class Output {
         final List<WatchEvent> events = new ArrayList<>();
         final List<Applied.Push> pushes = new ArrayList<>();
@@ -39,10 +39,10 @@ final class Step {
         final List<Applied.AccessChange> accessChanges = new ArrayList<>();
         final List<Long> waitMillis = new ArrayList<>();
         final List<Long> holdMillis = new ArrayList<>();
-        /** How many elements sweeps have looked at: their turns of one entry share what it may. */
+        /** The number of elements that sweeps have visited. All sweeps of an entry share one budget. */
         int looks;
 
-        /** How far it got, to go back there. */
+        /** A position in the output, for rollback. */
         record Mark(int events, int pushes, int dropped, int accessChanges, int waits, int holds) {}
 
         Mark mark() {
@@ -69,7 +69,7 @@ final class Step {
         return state.timeMillis;
     }
 
-    /** The revision of this step: a new one when it is first asked for. */
+    /** The revision of this step. The first call allocates it. */
     long revision() {
         if (revision == 0) {
             revision = ++state.revision;
@@ -82,27 +82,27 @@ final class Step {
         return revision == 0 ? state.revision + 1 : revision;
     }
 
-    /** How many events it has brought about. */
+    /** The number of events that this step has produced. */
     int events() {
         return index;
     }
 
-    /** About how many bytes the events of elements have that it has brought about. */
+    /** The estimated size in bytes of this step's element events. */
     long eventBytes() {
         return eventBytes;
     }
 
-    /** About how many bytes an event has about a path, with a value or a label of so many. */
+    /** Estimates the bytes of an event from its path and the length of its value or label. */
     static long eventBytes(AbsolutePath path, int valueOrLabel) {
         return EVENT_BYTES + path.length() + valueOrLabel;
     }
 
-    /** The same step, that has done nothing yet, on a state of its own: to be kept, or forgotten with all its effects. */
+    /** Starts a tentative step on a copy of the state. The caller keeps it, or discards it with all its effects. */
     Step attempt() {
         return new Step(state.edit(), output);
     }
 
-    /** Makes what an attempt came to this step's own. */
+    /** Adopts the result of an attempt. */
     void keep(Step attempt) {
         state.goOnFrom(attempt.state.publish());
         revision = attempt.revision;
@@ -110,12 +110,12 @@ final class Step {
         eventBytes = attempt.eventBytes;
     }
 
-    /** How far the output has got, to revert it to when an attempt is forgotten. */
+    /** The current position in the output, to revert to if an attempt is discarded. */
     Output.Mark mark() {
         return output.mark();
     }
 
-    /** Forgets what an attempt has brought about. */
+    /** Discards the output of an attempt. */
     void revertTo(Output.Mark mark) {
         output.revertTo(mark);
     }
@@ -162,7 +162,7 @@ final class Step {
                 ""));
     }
 
-    /** A lease begins, LOCKED, or ends, UNLOCKED; one that is a claim is told of as CLAIMED and RELEASED. */
+    /** Emits LOCKED or UNLOCKED events for a lease; for a claim, CLAIMED or RELEASED. */
     void lock(Lease lease, Change locked, Cause cause, Actor actor) {
         Change claimed = locked == Change.LOCKED ? Change.CLAIMED : Change.RELEASED;
         Change change = lease.isClaim() ? claimed : locked;
@@ -186,12 +186,12 @@ final class Step {
         }
     }
 
-    /** A request for a lease is granted that has waited since then. */
+    /** Records the wait time of a request that is granted now. */
     void waited(long sinceMillis) {
         output.waitMillis.add(now() - sinceMillis);
     }
 
-    /** A lease ends that was granted then. */
+    /** Records the hold time of a lease that ends now. */
     void held(long sinceMillis) {
         output.holdMillis.add(now() - sinceMillis);
     }
@@ -204,7 +204,7 @@ final class Step {
         output.dropped.add(new Applied.Dropped(namespace, revision()));
     }
 
-    /** Users or roles were changed by an attempt that was kept: what it has made does not change any more. */
+    /** Reports a change of users or roles. The attempt that made it was kept, so its data is already immutable. */
     void accessChanged() {
         output.accessChanges.add(new Applied.AccessChange(revision(), state.access));
     }

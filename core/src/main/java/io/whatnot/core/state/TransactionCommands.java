@@ -17,8 +17,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions: each operation is carried out as the command of its own is, one after the other, on an attempt that becomes
- * the step's own only when all of them were carried out.
+ * Executes transactions. The operations run in order, like single commands, on a copy of the state. The copy is kept
+ * only if all operations succeed.
  */
 final class TransactionCommands {
     private TransactionCommands() {}
@@ -51,7 +51,7 @@ final class TransactionCommands {
         return new Result.Transacted(new Revision(step.state.revision), succeeded, results);
     }
 
-    /** While the cluster recovers nobody knows whether a lease is held that was not reclaimed and is not known to have ended. */
+    /** During recovery, refuses to compare a lease that is neither reclaimed nor known to have ended. */
     private static @Nullable Refused refuseUncertain(State state, List<Compare> compares) {
         boolean uncertain = compares.stream()
                 .anyMatch(compare ->
@@ -59,7 +59,7 @@ final class TransactionCommands {
         return uncertain ? state.recoveringRefusal() : null;
     }
 
-    /** In a namespace that is not there yet nothing is registered, not even the root. */
+    /** A namespace that does not exist yet has no elements, not even the root. */
     private static @Nullable Element find(State state, String namespace, AbsolutePath path) {
         return state.elements.hasNamespace(namespace) ? state.elements.get(namespace, path) : null;
     }
@@ -86,7 +86,7 @@ final class TransactionCommands {
         throw new AssertionError(compare);
     }
 
-    /** Carries out one after the other; null, or why one was refused or there is too much of it. */
+    /** Executes the operations in order. Returns a refusal if one fails or a limit is exceeded; otherwise null. */
     private static @Nullable Refused carryOut(
             Step step, Request request, String namespace, List<Operation> operations, List<Result> results) {
         long answerBytes = 0;

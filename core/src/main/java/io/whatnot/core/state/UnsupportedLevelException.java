@@ -1,18 +1,18 @@
 package io.whatnot.core.state;
 
 /**
- * This replica's software is too old for what it is to apply or restore. It is no bug and nothing is rolled back: the node
- * must stop, and say so, rather than become another than the replicas that know what to do.
+ * Thrown if this replica's software is too old for an entry or image. This is not a bug, and nothing is rolled back.
+ * The node must report it and stop, so that it does not diverge from newer replicas.
  */
 public final class UnsupportedLevelException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** It needs what the message says. */
+    /** Creates an exception whose message names the required level. */
     public UnsupportedLevelException(String message) {
         super(message);
     }
 
-    /** It can't go on at that level. */
+    /** Creates an exception that names the required and the supported level. */
     static UnsupportedLevelException of(String what, int level, int levelMax) {
         return new UnsupportedLevelException(what + " feature level " + level
                 + ", and the software of this node supports levels up to " + levelMax

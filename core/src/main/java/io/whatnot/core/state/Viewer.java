@@ -11,13 +11,13 @@ import io.whatnot.core.state.access.Rights;
 import io.whatnot.core.state.session.Session;
 import org.jspecify.annotations.Nullable;
 
-/** Somebody who reads: what he is shown depends on what he may read. */
+/** The user who sends a query. The user's rights limit what the answer shows. */
 public final class Viewer {
-    /** One who sees everything, as all do without access control. */
+    /** A viewer that may see everything, like every client without access control. */
     public static final Viewer OF_EVERYTHING = new Viewer("", null);
 
     private final String user;
-    /** Null if he may see everything. */
+    /** Null if the viewer may see everything. */
     private final @Nullable Rights rights;
 
     private Viewer(String user, @Nullable Rights rights) {
@@ -25,12 +25,12 @@ public final class Viewer {
         this.rights = rights;
     }
 
-    /** A user, or somebody who has not shown who he is, by the rights as they are in a state. */
+    /** Returns a viewer with the user's rights in {@code access}. The user is empty if not authenticated. */
     public static Viewer of(Access access, String user) {
         return access.isOn() ? new Viewer(user, access.rights(user)) : new Viewer(user, null);
     }
 
-    /** Who it is; empty if that is not known. */
+    /** The user's name; empty if unknown. */
     String user() {
         return user;
     }
@@ -39,7 +39,7 @@ public final class Viewer {
         return rights == null || rights.allows(Right.READ, namespace, path);
     }
 
-    /** Whether some of what he asks for may have to be left out. */
+    /** Whether the whole subtree is readable, so that a listing needs no filtering. */
     boolean mayReadAllBelow(String namespace, AbsolutePath path) {
         return rights == null || rights.allowsAllBelow(Right.READ, namespace, path);
     }
@@ -52,7 +52,7 @@ public final class Viewer {
         return rights == null || rights.isAdministrator();
     }
 
-    /** Refuses a query that he may not ask; null if he may. A listing is never refused for what lies below: that is left out. */
+    /** Refuses a forbidden query; null if allowed. Unreadable descendants don't fail a listing: they are omitted. */
     @Nullable
     Refused refuse(State state, Query query) {
         if (rights == null || query instanceof Query.WhoAmI) {
@@ -92,7 +92,7 @@ public final class Viewer {
         if (query instanceof Query.Explain explain) {
             return explain.user().isEmpty() || explain.user().equals(user) ? null : refuseUnlessAdministrator();
         }
-        return null; // it shows no more than he may read
+        return null; // the other queries show only what the user may read
     }
 
     private @Nullable Refused refuse(String namespace, AbsolutePath path, boolean below) {

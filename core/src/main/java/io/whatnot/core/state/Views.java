@@ -16,14 +16,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 
-/** The state as clients see it, where that takes more than one concern. */
+/** Builds the views for clients that combine several parts of the state. */
 final class Views {
-    /** How many of those in the way an answer names. */
+    /** The maximum number of blockers that an answer lists for a request. */
     static final int BLOCKERS_SHOWN = 8;
 
     private Views() {}
 
-    /** Those in the way of a request, the first few. */
+    /** Up to {@code max} leases and requests that block a request. */
     static List<Blocker> blockers(State state, WaitingRequest request, int max) {
         List<LockTrace.Obstacle> obstacles = state.locks.trace().obstacles(request, max);
         List<Blocker> blockers = new ArrayList<>(obstacles.size());
@@ -66,7 +66,7 @@ final class Views {
                 request.deadlineMillis());
     }
 
-    /** A waiting request, its place in line, and the first few in its way. */
+    /** A waiting request with its queue position and its first blockers. */
     static Result.Waiting waiting(State state, LockTrace.Obstacle obstacle) {
         WaitingRequest request = Objects.requireNonNull(obstacle.request());
         return new Result.Waiting(
@@ -75,7 +75,7 @@ final class Views {
                 blockers(state, request, BLOCKERS_SHOWN));
     }
 
-    /** Leases, as many as there may be and fit into an answer. */
+    /** Up to {@code max} leases, or as many as fit into an answer. */
     static List<Blocker> held(State state, List<LockTrace.Obstacle> leases, int max) {
         List<Blocker> told = new ArrayList<>();
         AnswerRoom room = new AnswerRoom(max);
@@ -87,7 +87,7 @@ final class Views {
         return told;
     }
 
-    /** Waiting requests, as many as there may be and fit into an answer. */
+    /** Up to {@code max} waiting requests, or as many as fit into an answer. */
     static List<Result.Waiting> waiting(State state, List<LockTrace.Obstacle> requests, int max) {
         List<Result.Waiting> told = new ArrayList<>();
         AnswerRoom room = new AnswerRoom(max);
@@ -116,7 +116,7 @@ final class Views {
                 owner.label(),
                 label,
                 sinceMillis,
-                Math.max(0, endsMillis - state.timeMillis)); // what is due as well may fire after this
+                Math.max(0, endsMillis - state.timeMillis)); // the deadline may have passed but not fired yet
     }
 
     static Actor actor(State state, long session) {

@@ -3,14 +3,14 @@
  * io.whatnot.core.state.NamespaceStateMachine} applies entries, answers queries, and writes and reads images; on every
  * node and in every run the same log gives the same state, answers and events.
  *
- * <p>One package a concern: the trees of elements ({@code tree}), {@code lock} and {@code session}. Each has objects that own
- * their data, and knows none of the others. This package puts them together, in layers without a cycle:
+ * <p>Each concern has its own package: {@code tree} (elements), {@code lock} and {@code session}. Each owns its data
+ * and does not depend on the others. This package combines them, in layers without cycles:
  *
  * <ul>
- *   <li>{@code State} is all of it, and {@code Step} one command or deadline at work on it;
+ *   <li>{@code State} is the whole state, and {@code Step} executes one command or deadline on it;
  *   <li>{@code Leases}, {@code Registrations}, {@code Namespaces}, {@code Pruning} and the classes of rules say what a change of
  *       one concern means for the others;
- *   <li>{@code Endings} spells out what crosses all of them: the end of a session, and of a namespace;
+ *   <li>{@code Endings} ends sessions and drops namespaces, which affects all concerns;
  *   <li>one class for each family of commands, such as {@code LeaseCommands}, carries them out; these don't call each other.
  * </ul>
  *

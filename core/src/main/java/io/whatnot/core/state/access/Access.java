@@ -14,16 +14,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The users and roles of a cluster with access control. In a published state it never changes. */
 public final class Access {
-    /** About what a user, and a permission, take. */
+    /** The estimated sizes of a user and of a permission. */
     private static final long USER_BYTES = 300;
 
     private static final long PERMISSION_BYTES = 200;
 
     /**
-     * A user, and what its roles add up to.
+     * A user and the combined rights of its roles.
      *
-     * @param user as the cluster knows it
-     * @param since the revision at which the user came to be, or got its present password: tokens for earlier ones don't count
+     * @param user the stored user
+     * @param since the revision that created the user or set its current password; older tokens are invalid
      * @param rights what it may do
      */
     public record Account(User user, long since, Rights rights) {}
@@ -35,14 +35,14 @@ public final class Access {
     private int administrators;
     private long bytes;
 
-    /** Access control that has not begun. */
+    /** Creates an instance with access control disabled. */
     public Access(Edit edit) {
         this.edit = edit;
         this.roles = OrderedMap.empty();
         this.accounts = OrderedMap.empty();
     }
 
-    /** The same, to be changed under another edit. */
+    /** Creates a copy that can be changed under another edit. */
     public Access(Access from, Edit edit) {
         this.edit = edit;
         this.roles = from.roles;
@@ -52,12 +52,12 @@ public final class Access {
         this.bytes = from.bytes;
     }
 
-    /** Whether access control has begun; until then everybody may do everything. */
+    /** Whether access control is enabled. Without it, every client may do everything. */
     public boolean isOn() {
         return tokenKey != null;
     }
 
-    /** What tokens for passwords are signed with. Access control has to have begun. */
+    /** The key that signs the tokens of password logins. Access control must be enabled. */
     public TokenKey tokenKey() {
         return Objects.requireNonNull(tokenKey, "access control has not begun");
     }
@@ -100,20 +100,20 @@ public final class Access {
 
     // ---- changes
 
-    /** From now on access control holds. */
+    /** Enables access control. */
     public void begin(TokenKey key) {
         edit.requireOpen();
         tokenKey = key;
     }
 
-    /** Adds a role, or gives it other permissions; all who have it are changed with it. */
+    /** Adds or replaces a role, and updates the rights of its users. */
     public void putRole(Role role) {
         count(roles.get(role.name()), role);
         roles = roles.put(edit, role.name(), role);
         reviseAll(role.name());
     }
 
-    /** Takes a role away, also from its users. */
+    /** Removes a role, and revokes it from its users. */
     public void removeRole(String name) {
         count(roles.get(name), null);
         roles = roles.remove(edit, name);
@@ -125,7 +125,7 @@ public final class Access {
         put(new Account(user, since, rightsOf(user)));
     }
 
-    /** Takes a user away. */
+    /** Removes a user. */
     public void removeUser(String name) {
         Account before = accounts.get(name);
         if (before != null) {
@@ -142,7 +142,7 @@ public final class Access {
         bytes += bytes(account);
     }
 
-    /** A role has changed, or is gone: so do those who have it. */
+    /** Updates the users of a role that was changed or removed. */
     private void reviseAll(String role) {
         List<Account> concerned = new ArrayList<>();
         accounts.forEach(entry -> {

@@ -10,9 +10,9 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a user may do: the permissions of all its roles, those that decide over others before them. Never changes. */
+/** The permissions of all roles of a user, in order of precedence. Immutable. */
 public final class Rights {
-    /** Of a user without roles, and of everybody whom the cluster doesn't know. */
+    /** The rights of an unknown user, or of a user without roles. */
     public static final Rights NONE = new Rights(List.of());
 
     /**
@@ -46,13 +46,13 @@ public final class Rights {
         for (Role role : roles) {
             role.permissions().forEach(permission -> rules.add(new Rule(role.name(), permission)));
         }
-        // The first that speaks of something decides. The sort is stable, so the order is the same on all nodes.
+        // The first matching rule decides. The sort is stable, so the order is the same on all nodes.
         rules.sort(Comparator.<Rule>comparingInt(rule -> -rule.permission.path().depth())
                 .thenComparing(rule -> rule.permission.allowed()));
         return rules.isEmpty() ? NONE : new Rights(List.copyOf(rules));
     }
 
-    /** The rule that decides over a right at a path; null if none speaks of it, so that it is denied. */
+    /** The rule that decides a right at a path; null if no rule matches, which denies the right. */
     public @Nullable Rule deciding(Right right, String namespace, AbsolutePath path) {
         for (Rule rule : rules) {
             if (path.startsWith(rule.permission.path()) && rule.isAbout(right, namespace)) {

@@ -5,7 +5,7 @@ import io.whatnot.core.model.Scope;
 import io.whatnot.core.state.map.Edit;
 import io.whatnot.core.state.map.OrderedMap;
 
-/** Four ordered maps, one for each scope and mode of the targets that they are about. */
+/** Four ordered maps, one for each combination of a target's scope and mode. */
 record ByKind<K extends Comparable<? super K>, V>(
         OrderedMap<K, V> exclusiveElement,
         OrderedMap<K, V> sharedElement,
@@ -18,7 +18,7 @@ record ByKind<K extends Comparable<? super K>, V>(
             OrderedMap.<Long, Object>empty(),
             OrderedMap.<Long, Object>empty());
 
-    @SuppressWarnings("unchecked") // it has no keys and no values, and a change makes another
+    @SuppressWarnings("unchecked") // it is empty, and a change creates a new instance
     static <K extends Comparable<? super K>, V> ByKind<K, V> empty() {
         return (ByKind<K, V>) EMPTY;
     }

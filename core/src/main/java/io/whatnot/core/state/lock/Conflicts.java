@@ -10,25 +10,25 @@ import io.whatnot.core.state.map.OrderedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what conflicts with a target in the lock tree of a namespace: at the nodes from the root down to the target's
- * path, and, for a PREFIX, below it. Owners are the caller's affair: own locks are shown like all others.
+ * Finds conflicts with a target in a namespace's lock tree: from the root down to the target's path and, for a PREFIX,
+ * below it. Visitors also see the requesting owner's locks; the caller must filter them.
  */
 final class Conflicts {
     private Conflicts() {}
 
-    /** Shown one held target after the other; tells whether to go on. */
+    /** Visits held targets; returns false to stop. */
     interface HeldVisitor {
         boolean visit(LeaseId lease, Owner owner);
     }
 
-    /** Shown one waiting request after the other, perhaps more than once; tells whether to go on. */
+    /** Visits waiting requests, possibly more than once; returns false to stop. */
     interface WaitingVisitor {
         boolean visit(long arrival);
     }
 
     /**
-     * Whether another owner holds something at a path, or on a prefix at or above it, that keeps others from locking the
-     * element there in that mode.
+     * Whether another owner's lock on the path, or on a prefix at or above it, conflicts with locking the element in
+     * the given mode.
      */
     static boolean isHeldByAnother(@Nullable LockNode root, AbsolutePath path, Mode mode, Owner owner) {
         LockNode node = root;
@@ -60,7 +60,7 @@ final class Conflicts {
         return false;
     }
 
-    /** Shows all held targets that conflict with the asked one, from the root down. */
+    /** Visits all held targets that conflict with {@code asked}, from the root down. */
     static boolean held(@Nullable LockNode root, Target asked, HeldVisitor visitor) {
         LockNode node = root;
         int depth = 0;
@@ -107,7 +107,7 @@ final class Conflicts {
         return true;
     }
 
-    /** Shows all waiting requests with a target that conflicts with the asked one and that arrived before. */
+    /** Visits all earlier waiting requests that conflict with {@code asked}. */
     static boolean waiting(@Nullable LockNode root, Target asked, long before, WaitingVisitor visitor) {
         return lines(root, asked, new LineVisitor() {
             @Override
@@ -138,7 +138,7 @@ final class Conflicts {
         });
     }
 
-    /** Whether something that conflicts with the target is waited for by a request that arrived later. */
+    /** Whether a later request waits for a conflicting target. */
     static boolean isAwaitedAfter(@Nullable LockNode root, Target target, long arrival) {
         return !lines(root, target, new LineVisitor() {
             @Override
@@ -153,7 +153,7 @@ final class Conflicts {
         });
     }
 
-    /** How many targets that conflict with the asked one are waited for by requests that arrived before. */
+    /** Counts the targets of earlier waiting requests that conflict with {@code asked}. */
     static long countWaiting(@Nullable LockNode root, Target asked, long before) {
         long[] count = new long[1];
         lines(root, asked, new LineVisitor() {
@@ -172,14 +172,14 @@ final class Conflicts {
         return count[0];
     }
 
-    /** Shown whole lines of waiting requests, each in order of arrival; tells whether to go on. */
+    /** Visits whole queues, each in order of arrival; returns false to stop. */
     interface LineVisitor {
         boolean visit(OrderedMap<Long, Target> line);
 
         boolean visitBelow(OrderedMap<Place, Target> line);
     }
 
-    /** Shows all lines whose targets conflict with the asked one. */
+    /** Visits all queues whose targets conflict with {@code asked}. */
     static boolean lines(@Nullable LockNode root, Target asked, LineVisitor visitor) {
         LockNode node = root;
         for (int depth = 0; node != null && depth < asked.path().depth(); depth++) {
@@ -209,8 +209,8 @@ final class Conflicts {
     }
 
     /**
-     * The owner of some held target that keeps every other owner from holding anything of that mode at the path: one
-     * held there, or a PREFIX held above. Null if there is none.
+     * The owner of a lock that blocks all other owners from locking the path in the given mode, or null. That lock is
+     * at the path, or is a PREFIX above it.
      */
     static @Nullable Owner barrier(@Nullable LockNode root, AbsolutePath path, Mode mode, boolean below) {
         LockNode node = root;

@@ -13,23 +13,23 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a deadlock: a cycle of requests each of which waits for what the owner of the next one holds.
+ * Finds a deadlock: a cycle in which each request waits for a lease of the next request's owner.
  *
- * <p>What is held is all there is to look at. That a request waits in line behind another one never is part of a cycle: it
- * does so only unless the other waits for its owner, directly or through others (see {@link WaitSearch}), which around a
- * cycle everybody does for everybody.
+ * <p>Only held leases matter; queue order is never part of a cycle. A request does not queue behind a request that
+ * waits for its owner, directly or indirectly (see {@link WaitSearch}). In a cycle, every request waits for every
+ * owner.
  *
- * <p>A deadlock is to be cut if it is so in the namespace of any of its requests. So from a request of a namespace where they
- * stay the search goes on to each owner once by such requests alone, and once by others too. What comes back to the request
- * by others too is one cycle and not several, if none that is to be cut stood before it came.
+ * <p>A deadlock must be broken if the namespace of any of its requests has deadlock breaking on. So the search can
+ * visit an owner twice: by a route without such a request, and by a route with one. A route of the second kind back to
+ * the start is a single cycle, provided that no breakable deadlock existed before the request arrived.
  *
- * <p>Of several cycles the shortest is found. The search looks at {@link WaitSearch#STEPS_MAX} edges at most; beyond that
- * it finds nothing, and a deadlock is left to the requests' own deadlines.
+ * <p>The search finds the shortest cycle. It gives up after {@link WaitSearch#STEPS_MAX} edges; the deadlock then lasts
+ * until a request times out.
  */
 final class DeadlockSearch {
     /**
-     * What somebody wants, of a request, and the request by which he was come to; null for the one that is asked about. And
-     * whether a cycle that goes this way is to be cut.
+     * A visited request, with the node and edge that led to it (null at the start). {@code isCut} is true if a cycle
+     * along this route must be broken.
      */
     private record Node(WaitingRequest request, @Nullable Node from, Locks.@Nullable Wait edge, boolean isCut) {}
 
@@ -38,9 +38,9 @@ final class DeadlockSearch {
     private final Deque<Node> todo = new ArrayDeque<>();
     /** Requests that arrived after this are not looked at. */
     private final long latest;
-    /** By whom something is held that was come to. */
+    /** The holders reached by a route that does not require breaking a cycle. */
     private final Set<Owner> seen = new TreeSet<>();
-    /** The same by a way that makes a cycle one to be cut. */
+    /** The holders reached by a route that requires breaking a cycle. */
     private final Set<Owner> seenCut = new TreeSet<>();
 
     private @Nullable Node last;
@@ -53,14 +53,14 @@ final class DeadlockSearch {
         this.steps = steps;
     }
 
-    /** A search for the cycle that a waiting request is in with earlier ones. */
+    /** Creates a search for a cycle of a waiting request and earlier requests. */
     static DeadlockSearch amongEarlier(Locks locks, long arrival, int steps) {
         return new DeadlockSearch(locks, Objects.requireNonNull(locks.waitingAt(arrival)), arrival, steps);
     }
 
     /**
-     * The cycle that a request closes, or would if it waited: each request with the lease that is in its way, whose owner
-     * asks for the next; first the request itself. Empty if there is none.
+     * The cycle that a request closes, or would close if it waited; empty if there is none. The list starts with that
+     * request. Each item has a request and its blocking lease, whose owner sent the next request.
      */
     static List<Locks.Wait> cycle(Locks locks, WaitingRequest asked) {
         return locks.holdsSomething(asked.owner())
@@ -68,7 +68,7 @@ final class DeadlockSearch {
                 : List.of();
     }
 
-    /** The cycle of the youngest request that is in one, first that request. Empty if there is none. */
+    /** The cycle of the youngest deadlocked request, starting with that request. Empty if there is none. */
     static List<Locks.Wait> youngest(Locks locks) {
         List<Long> arrivals = new ArrayList<>();
         locks.holdAndWait().forEach(entry -> arrivals.add(entry.key()));
@@ -106,7 +106,7 @@ final class DeadlockSearch {
     private void look(Node node) {
         WaitingRequest request = node.request;
         for (Target target : request.targets()) {
-            // Who waits for a pool of one that he has a claim on himself is a cycle of one.
+            // An owner that waits for a pool of size 1 while it holds a claim on it deadlocks with itself.
             locks.waitedFor(request.namespace(), target, (id, owner) -> {
                 boolean isOwn = owner.equals(request.owner()) && !target.isClaim();
                 if (!isOwn && (node.isCut ? seenCut : seen).add(owner)) {

@@ -4,12 +4,12 @@ import io.whatnot.core.state.map.OrderedMap;
 import java.util.List;
 
 /**
- * The deadlocks that are to be cut among those who wait, one after the other, from the oldest request on: as if the requests
- * came as they did, and each that closes a deadlock with those before it failed. So the youngest of a deadlock fails, and
- * nobody who is in none once those before him have failed. Whoever asks for the next has taken that one out of line.
+ * Iterates over the deadlocks to break, starting at the oldest request. A request must fail if it closes a cycle with
+ * earlier requests. So the youngest request of a deadlock fails, unless an earlier failure has already broken that
+ * deadlock. The caller must remove the request from the queue before it asks for the next deadlock.
  *
- * <p>All together look at {@link WaitSearch#STEPS_MAX} edges at most; what is not found then is left to the requests' own
- * deadlines.
+ * <p>All searches together visit at most {@link WaitSearch#STEPS_MAX} edges. A deadlock that is not found lasts until a
+ * request times out.
  */
 public final class Deadlocks {
     private final Locks locks;
@@ -20,7 +20,7 @@ public final class Deadlocks {
         this.locks = locks;
     }
 
-    /** The next, as {@link Locks#deadlock} tells it, first the request that is to fail. Empty if there is none. */
+    /** The next deadlock as in {@link Locks#deadlock}, starting with the request to fail. Empty if there is none. */
     public List<Locks.Wait> next() {
         OrderedMap.Entry<Long, Boolean> next = locks.holdAndWait().higher(last);
         while (next != null && steps <= WaitSearch.STEPS_MAX) {

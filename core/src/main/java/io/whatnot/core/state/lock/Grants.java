@@ -15,28 +15,28 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The waiting requests that can be granted after something changed, one after the other by arrival. Whoever asks for the
- * next has granted the last one before.
+ * Iterates, in order of arrival, over the waiting requests that can be granted after a change. The caller must grant
+ * each request before it asks for the next.
  *
- * <p>A grant never makes another request grantable, and an end those that it was in the way of. So one goes once through
- * the lines that what became free was in the way of, merged by arrival. A line is left as soon as something held shows
- * that all behind are in its way but one owner; and behind an EXCLUSIVE request that must go on waiting only owners that
- * hold something can pass. So a release costs little, however long the line is.
+ * <p>A grant never makes another request grantable. The end of a lease can do so for the requests it blocked. So one
+ * pass over the queues that the freed targets blocked is enough, merged by arrival. The pass leaves a queue as soon as
+ * a held lock blocks all owners except its holder. Only owners that hold a lease can overtake an EXCLUSIVE request that
+ * still waits. So a release is cheap, however long the queue is.
  *
- * <p>Of a pool the first who waits is looked at, and if he is granted his claim, the next.
+ * <p>For a pool, only the head of the queue is checked. If that claim is granted, the next is checked.
  *
- * <p>There is one more way. When an owner who waits loses a lease, or a request is withdrawn, others no longer wait
- * through it. A request that did not wait behind one of those, since that one waited for its owner, now does, and through
- * it perhaps for somebody who waits behind it: who may pass, wherever he waits. So then those are looked at who hold
- * something and are held up by the line alone.
+ * <p>There is one more case. When a waiting owner loses a lease, or a request is withdrawn, indirect waits through it
+ * end. Suppose request A could overtake B only because B waited for A's owner in this way. Now A waits behind B, and
+ * through B perhaps for the owner of a request C behind A. Then C may overtake A, in any queue. So this case also
+ * checks the requests that only queue order blocks and whose owners hold a lease.
  */
 public final class Grants {
     /**
-     * A target that became free, or that is waited for no more.
+     * A target that is no longer held, or no longer waited for.
      *
-     * @param namespace where
-     * @param target what; of a claim, all that may be free of the pool it was served by
-     * @param elsewhere whether somebody may have waited for others through its owner, so that it matters elsewhere too
+     * @param namespace the target's namespace
+     * @param target the target; a claim stands for all free slots of its pool
+     * @param elsewhere whether requests may have waited indirectly through its owner, which affects other queues
      */
     public record Freed(String namespace, Target target, boolean elsewhere) {}
 
@@ -50,7 +50,7 @@ public final class Grants {
         }
     }
 
-    /** Come to in a line, or in the queue of a pool, or by itself. */
+    /** A request to check, with the lock queue or pool in which it was found, if any. */
     private record Candidate(long arrival, @Nullable Line line, Pools.@Nullable Place pool) {
         Candidate(long arrival, @Nullable Line line) {
             this(arrival, line, null);
@@ -63,7 +63,7 @@ public final class Grants {
     private final PriorityQueue<Candidate> candidates =
             new PriorityQueue<>(2, (a, b) -> Long.compare(a.arrival, b.arrival));
     private final TreeSet<Long> judged = new TreeSet<>();
-    /** Paths at which an earlier EXCLUSIVE request goes on waiting: who holds nothing does too. */
+    /** Paths where an earlier EXCLUSIVE request still waits. Owners without a lease must wait there too. */
     private final TreeSet<Spot> occupied = new TreeSet<>();
 
     private @Nullable Candidate last;
@@ -89,7 +89,7 @@ public final class Grants {
         }
     }
 
-    /** Looks at all that wait. */
+    /** Checks all waiting requests. */
     Grants(Locks locks) {
         this.locks = locks;
         locks.waiting().forEach(entry -> candidates.add(new Candidate(entry.key(), null)));
@@ -102,7 +102,7 @@ public final class Grants {
         }
     }
 
-    /** Adds the lines that a target was in the way of: those of its path and of the prefixes above, and those below. */
+    /** Adds the queues that a target blocked: at its path, at the prefixes above it, and below it. */
     private void addLines(Freed freed, Set<Line> lines) {
         Target target = freed.target;
         AbsolutePath path = target.path();
@@ -184,13 +184,13 @@ public final class Grants {
         return true;
     }
 
-    /** Finds the next candidate of the line that one came from, if there can be one. */
+    /** Adds the next candidate, if any, from the same queue as {@code from}. */
     private void advance(Candidate from) {
         if (from.pool != null) {
             Pools.Pool pool = locks.pools().at(from.pool);
             OrderedMap.Entry<Long, LeaseId> first =
                     pool == null ? null : pool.queue().first();
-            if (first != null && first.key() != from.arrival) { // else it has to wait, and so have all behind
+            if (first != null && first.key() != from.arrival) { // otherwise the head blocks the whole queue
                 candidates.add(new Candidate(first.key(), null, from.pool));
             }
             return;

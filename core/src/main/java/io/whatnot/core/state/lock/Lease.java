@@ -7,15 +7,15 @@ import java.util.List;
 /**
  * A granted lock, or claim of slots of a pool.
  *
- * @param id its name
- * @param namespace where
+ * @param id its id
+ * @param namespace its namespace
  * @param targets what it locks
- * @param owner whose it is
+ * @param owner its owner
  * @param token its fencing token
  * @param ttlMillis how long from grant or renewal; 0: as long as the session lives
  * @param deadlineMillis when it ends, in cluster time; 0: with its session
  * @param sinceMillis when it was granted, in cluster time
- * @param label what its holder wrote on it
+ * @param label the label that its holder gave it
  */
 public record Lease(
         LeaseId id,
@@ -27,7 +27,7 @@ public record Lease(
         long deadlineMillis,
         long sinceMillis,
         String label) {
-    /** Whether it is of slots of a pool. */
+    /** Whether this is a claim on a pool. */
     public boolean isClaim() {
         return targets.get(0).isClaim();
     }
@@ -37,7 +37,7 @@ public record Lease(
         return new Lease(id, namespace, targets, owner, token, ttlMillis, deadlineMillis, sinceMillis, label);
     }
 
-    /** Whether whoever holds this holds that too. */
+    /** Whether holding this lease implies holding the target. */
     public boolean covers(String namespace, Target target) {
         return this.namespace.equals(namespace) && targets.stream().anyMatch(mine -> mine.covers(target));
     }

@@ -10,11 +10,11 @@ import io.whatnot.core.state.map.OrderedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is locked and waited for at a path, and how much of either there is below. The counts are what makes a test for
- * conflict cost the depth of the path and not the size of the subtree: intention locks, as in Gray's multi-granularity
- * locking (1976), but counted. A node lives as long as there is something at or below it.
+ * The locks and waiting requests at a path, with a summary of those below it. With the counts, a conflict check costs
+ * the depth of the path, not the size of the subtree. They are counted intention locks, as in Gray's multi-granularity
+ * locking (1976). A node exists while there is a lock or request at or below it.
  *
- * <p>It is changed in place under the edit that it was made under, and copied under any other.
+ * <p>The edit that created a node changes it in place; any other edit copies it.
  */
 final class LockNode {
     private static final OrderedMap<String, LockNode> NO_CHILDREN = OrderedMap.empty(SubPath::compareNames);
@@ -47,7 +47,7 @@ final class LockNode {
         return copy;
     }
 
-    /** Of a waiting request, that target of it. */
+    /** Identifies a target of a waiting request, by the request's arrival and the target's index. */
     record Place(long arrival, int target) implements Comparable<Place> {
         @Override
         public int compareTo(Place other) {
@@ -56,18 +56,18 @@ final class LockNode {
         }
     }
 
-    /** One target more or less, held or waited for, as a node sees it that the target is at or below. */
+    /** Adds or removes a held or awaited target, at its node and at that node's ancestors. */
     sealed interface Step {
-        /** The target that comes or goes. */
+        /** The target to add or remove. */
         Target target();
 
         /** Changes the node at the target's own path. */
         void changeAt(LockNode node);
 
-        /** Changes a node above it; its children are seen to. */
+        /** Changes an ancestor, whose children are already updated. */
         void changeAbove(LockNode node);
 
-        /** A lease comes to hold the target, or ends. */
+        /** Adds or removes a target of a lease. */
         record Hold(Target target, LeaseId lease, Owner owner, boolean ends) implements Step {
             @Override
             public void changeAt(LockNode node) {
@@ -87,7 +87,7 @@ final class LockNode {
             }
         }
 
-        /** A request comes to wait for the target, or waits no more. */
+        /** Adds or removes a target of a waiting request. */
         record Wait(Target target, Place place, boolean ends) implements Step {
             @Override
             public void changeAt(LockNode node) {
@@ -111,7 +111,7 @@ final class LockNode {
         }
     }
 
-    /** The tree from here on after the step; null if nothing is left of it. */
+    /** Applies the step and returns the new tree; null if it is empty. */
     static @Nullable LockNode apply(Edit edit, @Nullable LockNode node, Step step) {
         return apply(edit, node, step, 0);
     }
@@ -147,7 +147,7 @@ final class LockNode {
         return exclusiveBelow;
     }
 
-    /** How many SHARED ones. */
+    /** How many SHARED targets are held below, at any depth. */
     int sharedBelow() {
         return sharedBelow;
     }
@@ -157,7 +157,7 @@ final class LockNode {
         return exclusiveQueueBelow;
     }
 
-    /** The SHARED ones. */
+    /** The SHARED targets that are waited for below, at any depth, in order of arrival. */
     OrderedMap<Place, Target> sharedQueueBelow() {
         return sharedQueueBelow;
     }

@@ -17,16 +17,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What there is of locks in some place: who holds something, who waits for it in which order, and what is in whose way. For
- * answers, and for commands that go by it: that bound a queue, or end all that is there. Costs what it tells, and the way there.
+ * Looks up the holders, queues and blockers at a path. Used for answers, and by commands that limit a queue or end all
+ * leases in one place. The cost depends on the size of the result and the depth of the path.
  */
 public final class LockTrace {
     /**
-     * What is in the way of a request: a lease, or an earlier request.
+     * A lease or an earlier request that blocks a request.
      *
      * @param lease the lease, or null
      * @param request the request, or null
-     * @param target the target of it that is in the way
+     * @param target its conflicting target
      */
     public record Obstacle(@Nullable Lease lease, @Nullable WaitingRequest request, Target target) {}
 
@@ -36,7 +36,7 @@ public final class LockTrace {
         this.locks = locks;
     }
 
-    /** How many requests wait for something at the path itself of a target, or for the pool that serves a claim. */
+    /** The number of requests that wait at exactly the target's path, or for the pool that serves a claim. */
     public int queueLength(String namespace, Target target) {
         if (target.isClaim()) {
             return locks.pools().of(namespace, target).queue().size();
@@ -46,8 +46,8 @@ public final class LockTrace {
     }
 
     /**
-     * Up to {@code max} leases that lock the path, or with PREFIX anything at or below it, from the root down; then claims of
-     * the pools that have to do with that.
+     * Up to {@code max} leases that lock the path (with PREFIX, any part of its subtree), from the root down. They are
+     * followed by the claims on the pools for these paths.
      */
     public List<Obstacle> heldIn(String namespace, AbsolutePath path, Scope scope, int max) {
         Target all = new Target(path, scope, Mode.EXCLUSIVE);
@@ -78,7 +78,7 @@ public final class LockTrace {
         return found;
     }
 
-    /** Up to {@code max} of those who wait for a pool and arrived before, in line. */
+    /** Up to {@code max} claims that wait for a pool and arrived before {@code before}, in queue order. */
     public List<Obstacle> claimantsOf(Pools.Place place, long before, int max) {
         List<Obstacle> found = new ArrayList<>();
         Pools.Pool pool = locks.pools().at(place);
@@ -95,8 +95,8 @@ public final class LockTrace {
     }
 
     /**
-     * Up to {@code max} requests that wait to lock the path, or with PREFIX anything at or below it, or for the pools that
-     * have to do with that; by arrival.
+     * Up to {@code max} requests that wait to lock the path (with PREFIX, any part of its subtree), or wait for the
+     * pools for these paths. In order of arrival.
      */
     public List<Obstacle> waitingIn(String namespace, AbsolutePath path, Scope scope, int max) {
         Target all = new Target(path, scope, Mode.EXCLUSIVE);
@@ -149,7 +149,7 @@ public final class LockTrace {
         return found;
     }
 
-    /** What has the slots that a claim lacks, whoever's it is; then those before it in line. */
+    /** The held claims of all owners if the pool lacks free slots, then the earlier waiting claims. */
     private List<Obstacle> obstaclesToClaim(WaitingRequest request, int max) {
         Target claim = request.targets().get(0);
         Pools.Place place = Pools.placeOf(request.namespace(), claim);
@@ -159,7 +159,7 @@ public final class LockTrace {
         return found;
     }
 
-    @SuppressWarnings("ReferenceEquality") // the state has each of them once
+    @SuppressWarnings("ReferenceEquality") // the state has one instance of each lease and request
     private static boolean isFound(List<Obstacle> found, @Nullable Lease lease, @Nullable WaitingRequest request) {
         for (Obstacle obstacle : found) {
             if (obstacle.lease == lease && obstacle.request == request) {
@@ -179,8 +179,8 @@ public final class LockTrace {
     }
 
     /**
-     * A request's place in line: one more than the earlier waiting targets in its way. So an earlier request that asks
-     * for several targets in its way counts once for each.
+     * A request's queue position: 1 plus the number of conflicting targets of earlier waiting requests. An earlier
+     * request with several conflicting targets counts once for each.
      */
     public long position(WaitingRequest request) {
         LockNode root = locks.tree(request.namespace());

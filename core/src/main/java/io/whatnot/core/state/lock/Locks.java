@@ -17,21 +17,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All leases and waiting requests, and the rule by which one becomes the other.
+ * All leases and waiting requests, and the rule for granting a request.
  *
- * <p><b>The rule.</b> A request is granted when no held lock of another owner conflicts with any of its targets, and no
- * earlier waiting request of another owner does, unless that one waits, directly or through others, for the asking
- * owner. So fairness never makes an owner wait behind those who wait for it, and every cycle of waiting is one of held
- * locks.
+ * <p><b>The rule.</b> A request is granted when its targets conflict with no held lock and no earlier waiting request
+ * of another owner. An earlier request is ignored if it waits, directly or indirectly, for the requesting owner. So
+ * fairness never queues an owner behind requests that wait for it, and every wait cycle consists of held locks.
  *
- * <p>What "waits for" means is settled in the order of arrival: a request waits for the owners of held locks in its way,
- * and for the earlier requests in its way but those that, by what is settled before it, wait for its own owner.
+ * <p>"Waits for" is defined in order of arrival. A request waits for the owners of conflicting held locks. It also
+ * waits for conflicting earlier requests, except those already found to wait for its own owner.
  *
- * <p>Testing a request costs O(depth); only an owner that holds something, or waits already, and meets waiting requests
- * pays for the search who waits for whom ({@link WaitSearch}).
+ * <p>Checking a request costs O(depth). The wait-for search ({@link WaitSearch}) runs only if the request conflicts
+ * with waiting requests and its owner already holds a lease or waits.
  */
 public final class Locks {
-    /** What a lease or request takes, and each target of it, besides texts: about. */
+    /** The estimated sizes of a lease or request and of each target, without strings. */
     private static final long LEASE_BYTES = 500;
 
     private static final long TARGET_BYTES = 500;
@@ -42,23 +41,23 @@ public final class Locks {
     private OrderedMap<String, LockNode> trees;
     private OrderedMap<LeaseId, Lease> leases;
     private OrderedMap<String, OrderedMap<LeaseId, Boolean>> byNamespace;
-    /** What the leases hold, locks and claims, by their owners: so that what an owner holds around a path is found at once. */
+    /** Held locks and claims by owner, to quickly find an owner's leases at, above or below a path. */
     private OrderedMap<HeldAt, Target> byOwner;
 
     private OrderedMap<Long, WaitingRequest> waiting;
     private OrderedMap<LeaseId, Long> arrivals;
-    /** With which request an owner waits. */
+    /** The arrival number of each owner's waiting request. */
     private OrderedMap<Owner, Long> waitingOwners;
 
     private OrderedMap<Long, Boolean> holdAndWait;
     private OrderedMap<Long, Boolean> heldUpInLine;
-    /** The namespaces in which deadlocks are not cut. */
+    /** The namespaces in which deadlock breaking is off. */
     private OrderedMap<String, Boolean> deadlocksStay;
 
     private long lastArrival;
     private long bytes;
 
-    /** A target that an owner holds. Of those at one path the highest token comes first. */
+    /** A target that an owner holds. At the same path, the highest token sorts first. */
     private record HeldAt(Owner owner, String namespace, AbsolutePath path, long token, LeaseId lease)
             implements Comparable<HeldAt> {
         private static final LeaseId NO_LEASE = new LeaseId(0, 0);
@@ -67,12 +66,12 @@ public final class Locks {
             return new HeldAt(lease.owner(), lease.namespace(), target.path(), lease.token(), lease.id());
         }
 
-        /** Comes before all that an owner holds. */
+        /** A key that sorts before all targets of an owner. */
         static HeldAt first(Owner owner) {
             return first(owner, "", AbsolutePath.ROOT);
         }
 
-        /** Comes before all that an owner holds at a path. */
+        /** A key that sorts before all targets of an owner at a path. */
         static HeldAt first(Owner owner, String namespace, AbsolutePath path) {
             return new HeldAt(owner, namespace, path, Long.MAX_VALUE, NO_LEASE);
         }
@@ -88,15 +87,15 @@ public final class Locks {
     }
 
     /**
-     * That a request waits for what is held.
+     * A wait-for edge from a request to a held lease.
      *
      * @param request the request
-     * @param target the target of it that can't be granted
-     * @param held the lease in its way
+     * @param target the request's blocked target
+     * @param held the blocking lease
      */
     public record Wait(WaitingRequest request, Target target, Lease held) {}
 
-    /** Nothing held, nothing waited for. */
+    /** Creates an instance without leases or waiting requests. */
     public Locks(Edit edit) {
         this.edit = edit;
         this.pools = new Pools(edit);
@@ -130,19 +129,19 @@ public final class Locks {
         this.bytes = from.bytes;
     }
 
-    // ---- what there is
+    // ---- queries
 
     /** About how much memory all of it takes. */
     public long bytes() {
         return bytes + pools.bytes();
     }
 
-    /** The pools whose slots some of the leases are claims of. */
+    /** The semaphore pools. */
     public Pools pools() {
         return pools;
     }
 
-    /** What there is in some place, as it is now. */
+    /** Returns a view for looking up the current holders, queues and blockers. */
     public LockTrace trace() {
         return new LockTrace(this);
     }
@@ -157,12 +156,12 @@ public final class Locks {
         return bytes;
     }
 
-    /** The lease of that name, or null. */
+    /** The lease with the given id, or null. */
     public @Nullable Lease lease(LeaseId id) {
         return leases.get(id);
     }
 
-    /** The waiting request of that name, or null. */
+    /** The waiting request with the given id, or null. */
     public @Nullable WaitingRequest waiting(LeaseId id) {
         Long arrival = arrivals.get(id);
         return arrival == null ? null : waiting.get(arrival);
@@ -263,7 +262,7 @@ public final class Locks {
         return found;
     }
 
-    /** Whether the owner waits with a request already. */
+    /** Whether the owner already has a waiting request. */
     public boolean isWaiting(Owner owner) {
         return waitingOwners.containsKey(owner);
     }
@@ -281,7 +280,7 @@ public final class Locks {
         return false;
     }
 
-    /** Whether anything at or below a path, or a prefix that it is below, is locked, claimed or waited for. O(depth). */
+    /** Whether a path, a descendant or an enclosing prefix is locked, claimed or waited for. O(depth). */
     public boolean isInUse(String namespace, AbsolutePath path) {
         Target all = new Target(path, Scope.PREFIX, Mode.EXCLUSIVE);
         LockNode root = trees.get(namespace);
@@ -350,49 +349,49 @@ public final class Locks {
     }
 
     /**
-     * The deadlock that a request closes that waits, or that would if it waited: each request with the lease in its way,
-     * whose owner asks for the next, and the last one's for the first. Empty if there is none.
+     * The deadlock that a request causes, or would cause if it waited; empty if there is none. Each item has a request
+     * and its blocking lease, whose owner sent the next request in the cycle.
      */
     public List<Wait> deadlock(WaitingRequest request) {
         return DeadlockSearch.cycle(this, request);
     }
 
-    /** The deadlock of the youngest request that is in one; it is the youngest of its cycle too. Empty if there is none. */
+    /** The deadlock of the youngest deadlocked request. Empty if there is none. */
     public List<Wait> youngestDeadlock() {
         return DeadlockSearch.youngest(this);
     }
 
-    /** Those deadlocks that are to be cut, one after the other; see {@link Deadlocks}. */
+    /** Iterates over the deadlocks to break; see {@link Deadlocks}. */
     public Deadlocks deadlocks() {
         return new Deadlocks(this);
     }
 
-    /** Whether deadlocks in a namespace are cut; of those that go over several it takes one. */
+    /** Whether deadlock breaking is on in a namespace. A deadlock is broken if any of its namespaces has it on. */
     public boolean cutsDeadlocksIn(String namespace) {
         return !deadlocksStay.containsKey(namespace);
     }
 
-    /** Has them cut from now on, or not. Those that stand are another's affair. */
+    /** Switches deadlock breaking on or off. The caller must break existing deadlocks. */
     public void cutDeadlocksIn(String namespace, boolean on) {
         deadlocksStay = on ? deadlocksStay.remove(edit, namespace) : deadlocksStay.put(edit, namespace, true);
     }
 
-    /** Whether an earlier request in a request's way makes it wait: not if it waits for the request's own owner. */
+    /** Whether an earlier conflicting request blocks this request. It does not if it waits for this request's owner. */
     boolean isBehind(WaitingRequest request, long arrival, WaitSearch search) {
         WaitingRequest earlier = byArrival(arrival);
         return !earlier.owner().equals(request.owner()) && !search.waits(earlier);
     }
 
-    /** Nobody waits for an owner that holds nothing, but perhaps in line behind another request that it waits with. */
+    /** Other requests can wait for an owner only if it holds a lease or has another waiting request. */
     boolean isPerhapsWaitedFor(WaitingRequest request) {
         Long arrival = waitingOwners.get(request.owner());
         return (arrival != null && arrival != request.arrival()) || holdsSomething(request.owner());
     }
 
     /**
-     * The token of a lease of that owner that covers all targets, or 0. Of several the highest: a resource that has seen
-     * it refuses the others. Looks only at what the owner holds at the first target and above it, for a lease that covers
-     * all of them holds something there.
+     * The token of the owner's lease that covers all targets, or 0. If there are several, returns the highest, because
+     * a resource that has seen it rejects the others. Checks only leases at or above the first target: a covering lease
+     * must have a target there.
      */
     public long coveringToken(String namespace, List<Target> targets, Owner owner) {
         if (!holdsSomething(owner)) {
@@ -433,7 +432,7 @@ public final class Locks {
 
     // ---- changes
 
-    /** Adds a lease, or replaces what is known of it. */
+    /** Adds a lease, or replaces the lease with the same id. */
     public void grant(Lease lease) {
         int before = leases.size();
         leases = leases.put(edit, lease.id(), lease);
@@ -446,7 +445,7 @@ public final class Locks {
         }
     }
 
-    /** Takes a lease away. */
+    /** Removes a lease. */
     public void end(Lease lease) {
         hold(lease, true);
         leases = leases.remove(edit, lease.id());
@@ -472,14 +471,14 @@ public final class Locks {
         }
     }
 
-    /** Puts a request in line; it is told its arrival. */
+    /** Queues a request, and returns it with its arrival number. */
     public WaitingRequest enqueue(WaitingRequest asked) {
         WaitingRequest request = asked.arrived(++lastArrival);
         enter(request);
         return request;
     }
 
-    /** Puts a request in line at the place it had, in an image. */
+    /** Queues a request from an image at its original position. */
     public void restore(WaitingRequest request) {
         enter(request);
     }
@@ -499,7 +498,7 @@ public final class Locks {
         noteHolding(request.owner());
     }
 
-    /** Takes a request out of line. */
+    /** Removes a request from the queue. */
     public void withdraw(WaitingRequest request) {
         stepAll(request, true);
         bytes -= bytes(request.targets(), request.owner(), request.label());
@@ -541,7 +540,7 @@ public final class Locks {
         }
     }
 
-    /** Notes whether it is only the line that a waiting request of an owner that holds something waits for. */
+    /** Records whether the request's owner holds a lease and only queue order blocks the request. */
     void noteWhatHoldsUp(WaitingRequest request) {
         boolean isInLineOnly = !request.isClaim()
                 && holdsSomething(request.owner())
@@ -551,25 +550,25 @@ public final class Locks {
                 : heldUpInLine.remove(edit, request.arrival());
     }
 
-    /** Who is next, after these targets have become free or are waited for no more. */
+    /** The requests to grant after these targets are no longer held or waited for. */
     public Grants grantsAfter(List<Grants.Freed> freed) {
         return new Grants(this, freed);
     }
 
-    /** Who is next, after a time in which nobody was granted anything. */
+    /** The requests to grant after granting was suspended. */
     public Grants grantsToAll() {
         return new Grants(this);
     }
 
     /**
-     * Who is next, after a request has begun to wait. If its owner is waited for, requests that wait behind somebody who
-     * waits for that owner may have become free to pass.
+     * The requests to grant after a new request was queued. If other requests wait for its owner, the requests behind
+     * them may now be allowed to overtake.
      */
     public Grants grantsAfter(WaitingRequest newcomer) {
         return new Grants(this, holdsSomething(newcomer.owner()) && isWaitedFor(newcomer.owner()));
     }
 
-    /** Whether somebody waits for the owner of a waiting request: for what it holds, or in line behind the request. */
+    /** Whether another request waits for a lease of this request's owner, or is queued behind this request. */
     public boolean isWaitedFor(WaitingRequest request) {
         return isWaitedFor(request.owner())
                 || request.locks().stream()
@@ -578,8 +577,8 @@ public final class Locks {
     }
 
     /**
-     * Whether somebody waits for what an owner holds, or may: that matters only to those whom the line alone holds up, so no
-     * more is looked at than there are of those.
+     * Whether a request may be waiting for one of the owner's leases. The answer matters only for the requests in
+     * {@code heldUpInLine}, so this checks at most that many targets and then assumes true.
      */
     private boolean isWaitedFor(Owner owner) {
         int looksMax = heldUpInLine.size();
@@ -617,8 +616,8 @@ public final class Locks {
     }
 
     /**
-     * Shows whose ends a request for a target surely waits for: the leases that conflict with a lock, and those that have
-     * the slots of a pool of one. Of a larger pool nobody knows which of the claims must end.
+     * Visits the leases that must end before the target can be granted: conflicting locks, or the claims on a pool of
+     * size 1. For a larger pool, it is unknown which claims must end.
      */
     void waitedFor(String namespace, Target target, Conflicts.HeldVisitor visitor) {
         if (!target.isClaim()) {
@@ -641,7 +640,7 @@ public final class Locks {
         return first != null && first.key().owner.equals(owner);
     }
 
-    /** The request the owner waits with, or null. */
+    /** The owner's waiting request, or null. */
     @Nullable
     WaitingRequest waitingOf(Owner owner) {
         Long arrival = waitingOwners.get(owner);
@@ -653,7 +652,7 @@ public final class Locks {
         return holdAndWait;
     }
 
-    /** The waiting requests that only the line holds up though their owners hold something; perhaps some others of them. */
+    /** The requests in {@link #holdAndWait()} that only queue order blocks. May also contain others from that set. */
     OrderedMap<Long, Boolean> heldUpInLine() {
         return heldUpInLine;
     }

@@ -3,11 +3,11 @@ package io.whatnot.core.state.lock;
 import io.whatnot.core.model.Request;
 
 /**
- * Who holds or waits: owners decide conflict, re-entrance and deadlock.
+ * The identity that holds a lease or waits for one. Conflicts, re-entrance and deadlocks are decided per owner.
  *
  * @param session the session
- * @param label the owner's label in it; empty for an owner of its own
- * @param sequence of an owner of its own, the request it was made for; else 0
+ * @param label the owner's label within the session; empty for an owner that exists for a single request
+ * @param sequence the sequence of that single request; 0 for an owner with a label
  */
 public record Owner(long session, String label, long sequence) implements Comparable<Owner> {
     /** The owner that a request is for. */
@@ -17,7 +17,7 @@ public record Owner(long session, String label, long sequence) implements Compar
                 : new Owner(request.session(), request.owner(), 0);
     }
 
-    /** Written out, as is the hash: a command asks for it several times, and what a record has by itself takes longer. */
+    /** Handwritten, like hashCode: each command calls it several times, and the generated version is slower. */
     @Override
     public boolean equals(Object other) {
         return other instanceof Owner owner

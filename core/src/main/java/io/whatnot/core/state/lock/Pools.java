@@ -13,24 +13,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Semaphore pools: how many slots each has, who holds claims on them, and who waits in line.
+ * Semaphore pools, with their sizes, held claims and queues.
  *
- * <p><b>The rule.</b> A claim is granted when its slots are free and no earlier one waits for the same pool. So a large
- * claim is not starved by small ones. Which pool serves a claim is settled when it is made: the one at its path, or else
- * the nearest above that serves what is below it.
+ * <p><b>The rule.</b> A claim is granted when enough slots are free and no earlier claim waits for the same pool. So
+ * small claims can't starve a large one. The pool is chosen when the claim arrives: the pool at its path, or else the
+ * nearest prefix pool above it.
  *
- * <p>A pool that was lost with the memory of the cluster while its claims were reclaimed is kept as one without slots: it
- * serves nobody, but whoever makes a pool there anew gets it with those claims in use.
+ * <p>If the cluster loses a pool and clients reclaim its claims, the pool is kept with size 0. It serves no new claims.
+ * A new pool at that path takes over the reclaimed claims.
  */
 public final class Pools {
-    /** What a pool takes besides its path: about. */
+    /** The estimated size of a pool, without its path. */
     private static final long POOL_BYTES = 500;
 
     private final Edit edit;
     private OrderedMap<Place, Pool> pools;
     /** How many claims are held or waited for, by their own path. */
     private OrderedMap<Place, Integer> claimed;
-    /** How many there are in each namespace that has some, without those that were lost. */
+    /** The number of pools in each namespace that has any, without lost pools. */
     private OrderedMap<String, Integer> counts;
 
     private long bytes;
@@ -47,22 +47,22 @@ public final class Pools {
     /**
      * A pool.
      *
-     * @param size how many slots it has; 0 if it was lost and nobody has made it anew
-     * @param prefix whether it serves what is below too
+     * @param size the number of slots; 0 if the pool was lost and not created again
+     * @param prefix whether it also serves the paths below it
      * @param used how many slots are claimed
-     * @param claims whose they are
+     * @param claims the held claims and their owners
      * @param queue the claims that wait, in the order of their arrival
      */
     public record Pool(
             long size, boolean prefix, long used, OrderedMap<LeaseId, Owner> claims, OrderedMap<Long, LeaseId> queue) {
         static final Pool LOST = new Pool(0, false, 0, OrderedMap.empty(), OrderedMap.empty());
 
-        /** Whether all that is known of it is who holds claims on it. */
+        /** Whether the pool was lost, so that only its claims are known. */
         public boolean isLost() {
             return size == 0;
         }
 
-        /** Whether its slots are as exclusive as a lock: whoever waits waits for all who hold a claim. */
+        /** Whether the pool is exclusive like a lock: a waiting claim waits for every holder. */
         boolean isOfOne() {
             return size == 1;
         }
@@ -87,9 +87,9 @@ public final class Pools {
         this.bytes = from.bytes;
     }
 
-    // ---- what there is
+    // ---- queries
 
-    /** About how much memory they take, without claims and those who wait. */
+    /** The estimated memory use of the pools in bytes, without held and waiting claims. */
     public long bytes() {
         return bytes;
     }
@@ -132,12 +132,12 @@ public final class Pools {
         }
     }
 
-    /** The pool at a path, be it lost, or null. */
+    /** The pool at a path, even if it is lost, or null. */
     public @Nullable Pool at(Place place) {
         return pools.get(place);
     }
 
-    /** Where the pool is that serves a path; null if none does. O(depth). */
+    /** The place of the pool that serves a path, or null. O(depth). */
     public @Nullable Place serving(String namespace, AbsolutePath path) {
         for (int depth = path.depth(); depth >= 0; depth--) {
             Place place = new Place(namespace, path.ancestor(depth));
@@ -149,7 +149,7 @@ public final class Pools {
         return null;
     }
 
-    /** Whether somebody claims, or waits to claim, slots at a path or below it. */
+    /** Whether there is a held or waiting claim at or below a path. */
     boolean isClaimed(String namespace, AbsolutePath path) {
         Iterator<OrderedMap.Entry<Place, Integer>> it = claimed.iterator(new Place(namespace, path), true);
         if (!it.hasNext()) {
@@ -166,7 +166,7 @@ public final class Pools {
         claimed = after == 0 ? claimed.remove(edit, place) : claimed.put(edit, place, after);
     }
 
-    /** The pools that have to do with a path: the one there, the one that serves it, and perhaps all below. */
+    /** The pool at a path, the pool that serves it and, if {@code below}, all pools in its subtree. */
     List<Place> about(String namespace, AbsolutePath path, boolean below) {
         Set<Place> found = new LinkedHashSet<>();
         Place serving = serving(namespace, path);
@@ -185,7 +185,7 @@ public final class Pools {
         return new ArrayList<>(found);
     }
 
-    /** Where the pool is that a claim is served by. */
+    /** The place of the pool that serves a claim. */
     static Place placeOf(String namespace, Target claim) {
         AbsolutePath pool = claim.pool();
         if (pool == null) {
@@ -203,7 +203,7 @@ public final class Pools {
         return pool;
     }
 
-    /** Whether a claim that arrived then can't be granted now. */
+    /** Whether a claim with the given arrival number must wait. */
     boolean mustWait(String namespace, Target claim, long arrival) {
         Pool pool = of(namespace, claim);
         OrderedMap.Entry<Long, LeaseId> first = pool.queue.first();
@@ -212,21 +212,21 @@ public final class Pools {
 
     // ---- changes
 
-    /** Makes a pool, or gives the one that is there another size and reach. */
+    /** Creates a pool, or changes the size and scope of the existing pool. */
     public void set(Place place, long size, boolean prefix) {
         Pool before = pools.get(place);
         Pool from = before == null ? Pool.LOST : before;
         put(place, new Pool(size, prefix, from.used, from.claims, from.queue));
     }
 
-    /** Sees to it that there is a pool for a claim that was forgotten: without slots, if none is known. */
+    /** Ensures that a reclaimed claim has a pool: adds one of size 0 if none exists. */
     public void expect(Place place) {
         if (pools.get(place) == null) {
             put(place, Pool.LOST);
         }
     }
 
-    /** Takes a pool away that nobody has claims on or waits for. */
+    /** Removes a pool, which must have no held or waiting claims. */
     public void remove(Place place) {
         Pool pool = pools.get(place);
         if (pool != null) {

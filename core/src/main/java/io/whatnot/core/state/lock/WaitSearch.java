@@ -19,17 +19,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds out which earlier requests wait, directly or through others, for the owner of a request.
  *
- * <p>There are two kinds of edge, from a waiting request: to the owners of held locks in its way, and to earlier
- * requests in its way, its line. Of claims only those have edges that wait for a pool of one, to those who hold it: whoever
- * is ahead of them waits for the same. A line edge holds unless the earlier request waits for the later one's owner by the
- * held edges and the line edges of requests before the later one: so they are settled one after the other, by arrival.
+ * <p>A waiting request has two kinds of edges. Held edges lead to the owners of conflicting locks. Queue edges ({@code
+ * line}) lead to earlier conflicting requests. A claim has edges only if its pool has size 1, and only to the holders,
+ * because earlier claims wait for the same holders. A queue edge is dropped if the earlier request waits for the later
+ * request's owner. That test uses the held edges, and the queue edges of requests before the later one. So queue edges
+ * are settled in order of arrival.
  *
- * <p>What is found out stays known as long as the search is about the same request: however many are in its way, each is
- * looked at once. What held edges alone show is looked for first, for it is cheap, and nearly always all there is.
+ * <p>A search caches its results, so it explores each conflicting request once. It tries held edges alone first, which
+ * is cheap and nearly always enough.
  *
- * <p>Everything here is iterative, for how deep a stack may grow is not the same on all nodes; and it has a bound, for no
- * command may keep all nodes busy for long. A search looks at {@link #STEPS_MAX} edges at most; then it gives up and says
- * no, which makes the asking owner wait in line: fair, though it may be behind somebody who waits for it.
+ * <p>The search is iterative, because stack limits differ between nodes. It is bounded, because no command may keep all
+ * nodes busy for long. After {@link #STEPS_MAX} edges it gives up and returns false, so the request queues. That is
+ * fair, but may put the request behind one that waits for its owner.
  */
 final class WaitSearch {
     /** The most edges that a search looks at. */
@@ -39,20 +40,20 @@ final class WaitSearch {
     private final WaitingRequest asked;
     private final Owner goal;
     private final long before;
-    // Most searches find at once that there is nothing to search for, and need none of these.
+    // Allocated lazily: most searches end at once and need none of these collections.
     private Map<Long, Node> nodes = Collections.emptyMap();
-    /** By owner, those that wait for something it holds. */
+    /** For each owner, the requests that wait for its leases. */
     private Map<Owner, List<Node>> waitingForHeld = Collections.emptyMap();
-    /** Those whose line is found but not settled. */
+    /** The nodes whose queue edges are found but not settled. */
     private List<Node> unsettled = List.of();
-    /** Those that wait for the goal, as far as is known. */
+    /** The requests known so far to wait for the goal. */
     private Set<Long> waiters = Collections.emptySet();
 
     private int steps;
-    /** Whether there is anything to find; null before the first question. */
+    /** Whether any request can be waiting for the goal; null before the first call. */
     private @Nullable Boolean isWorthwhile;
 
-    /** A search for those that wait for a request's owner, by held edges and the line edges of what arrived before it. */
+    /** Searches for requests that wait for this request's owner, over held edges and earlier requests' queue edges. */
     WaitSearch(Locks locks, WaitingRequest request) {
         this.locks = locks;
         this.asked = request;
@@ -64,7 +65,7 @@ final class WaitSearch {
         final WaitingRequest request;
         final TreeSet<Owner> heldBy = new TreeSet<>();
         final TreeSet<Long> line = new TreeSet<>();
-        /** Those in whose settled line this is. */
+        /** The nodes that have a settled queue edge to this node. */
         final List<Node> behind = new ArrayList<>();
 
         boolean isExplored;
@@ -78,7 +79,7 @@ final class WaitSearch {
         }
     }
 
-    /** Whether a request that waits does so for the goal. */
+    /** Whether the request waits for the goal, directly or indirectly. */
     boolean waits(WaitingRequest request) {
         if (isWorthwhile == null) {
             isWorthwhile = locks.isPerhapsWaitedFor(asked);
@@ -149,7 +150,7 @@ final class WaitSearch {
         return false;
     }
 
-    /** Finds everything that can be reached if all line edges held. */
+    /** Finds all nodes that are reachable if no queue edge is dropped. */
     private void explore(Node from) {
         Deque<Node> todo = new ArrayDeque<>();
         todo.add(from);
@@ -178,7 +179,7 @@ final class WaitSearch {
         }
     }
 
-    /** Notes the line edges of a node, as if they all held. */
+    /** Records all possible queue edges of a node. */
     private void findLine(Node node) {
         WaitingRequest request = node.request;
         Conflicts.LineVisitor visitor = new Conflicts.LineVisitor() {
@@ -220,7 +221,7 @@ final class WaitSearch {
         }
     }
 
-    /** Drops the line edges that don't hold, by arrival, and then notes who waits for the goal. */
+    /** Drops invalid queue edges in order of arrival, then records which requests wait for the goal. */
     private void settle() {
         unsettled.sort(Comparator.comparing(Node::arrival));
         for (Node node : unsettled) {
@@ -245,7 +246,7 @@ final class WaitSearch {
         }
     }
 
-    /** Whether a settled node waits for the goal, or for one that is known to wait for it. */
+    /** Whether a settled node waits for the goal, or for a request known to wait for the goal. */
     private boolean waitsDirectly(Node node) {
         if (node.heldBy.contains(goal)) {
             return true;
@@ -266,7 +267,7 @@ final class WaitSearch {
         return false;
     }
 
-    /** Those that wait for an owner by held edges and the settled line edges of what arrived before. */
+    /** The requests that wait for an owner, over held edges and the settled queue edges of earlier requests. */
     private Set<Long> waitersFor(Owner owner, long arrivedBefore) {
         Set<Long> found = new TreeSet<>();
         Deque<Node> todo = new ArrayDeque<>(waitingForHeld.getOrDefault(owner, List.of()));

@@ -7,15 +7,15 @@ import java.util.List;
 /**
  * A request for a lease that has not been granted.
  *
- * @param arrival its number in the order of arrival; {@link #NOT_ARRIVED} of one that does not wait yet
- * @param id its name
- * @param namespace where
+ * @param arrival its number in the order of arrival; {@link #NOT_ARRIVED} if it is not queued yet
+ * @param id its id
+ * @param namespace its namespace
  * @param targets what it asks for, all at once
- * @param owner whom it is for
+ * @param owner the requesting owner
  * @param ttlMillis the ttl of the lease it asks for; 0: as long as the session lives
  * @param sinceMillis when it began to wait, in cluster time
  * @param deadlineMillis when it gives up, in cluster time
- * @param label what its asker wrote on it
+ * @param label the label that the client gave it
  */
 public record WaitingRequest(
         long arrival,
@@ -27,7 +27,7 @@ public record WaitingRequest(
         long sinceMillis,
         long deadlineMillis,
         String label) {
-    /** Later than everything that waits. */
+    /** An arrival number greater than that of any queued request. */
     public static final long NOT_ARRIVED = Long.MAX_VALUE >>> 4;
 
     /** Whether it is for slots of a pool. */
@@ -35,12 +35,12 @@ public record WaitingRequest(
         return targets.get(0).isClaim();
     }
 
-    /** What it asks to lock; nothing of a claim. */
+    /** The targets to lock; empty for a claim. */
     List<Target> locks() {
         return isClaim() ? List.of() : targets;
     }
 
-    /** The same request in line. */
+    /** Returns a copy with the given arrival number. */
     public WaitingRequest arrived(long arrival) {
         return new WaitingRequest(
                 arrival, id, namespace, targets, owner, ttlMillis, sinceMillis, deadlineMillis, label);

@@ -1,10 +1,11 @@
 /**
- * Locks: leases, the requests that wait for them, who is in whose way, and who is next.
+ * Locks: leases, waiting requests, their conflicts, and the order of grants.
  *
- * <p>The lock tree is apart from the tree of elements: a path can be locked that nobody registered, and a node here
- * lives exactly as long as there is a lock or a waiting request at or below it.
+ * <p>The lock tree is separate from the element tree, so an unregistered path can be locked. A lock node exists exactly
+ * as long as there is a lock or waiting request at or below it.
  *
- * <p>Semaphore pools are here too: a claim of their slots is a lease, waits like one, and a pool of one excludes like one.
+ * <p>Semaphore pools are here too. A claim on a pool is a lease and waits like one. A pool of size 1 is exclusive like
+ * a lock.
  */
 @NullMarked
 package io.whatnot.core.state.lock;

@@ -1,18 +1,18 @@
 package io.whatnot.core.state.map;
 
 /**
- * The right to edit in place what was made under it. Whoever publishes what he made closes the edit first; from then on
- * every change copies.
+ * A token that allows in-place changes to the objects created with it. Close the edit before publishing these objects;
+ * after that, every change makes a copy.
  */
 public final class Edit {
     private boolean closed;
 
-    /** Ends the right. */
+    /** Forbids further changes under this edit. */
     public void close() {
         closed = true;
     }
 
-    /** Fails if the right has ended: to be asked before anything is changed in place. */
+    /** Throws if this edit is closed. Call it before any in-place change. */
     public void requireOpen() {
         if (closed) {
             throw new IllegalStateException("this edit is closed: its objects are published and must not change");

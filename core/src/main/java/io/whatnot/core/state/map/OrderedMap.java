@@ -9,13 +9,13 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted map whose changes copy the path to what they change, unless that path was made under the same {@link Edit}.
+ * A sorted map with path copying. Nodes that were created under the current {@link Edit} are changed in place instead.
  *
- * <p>A map that was published (its edit closed) never changes and may be read by any thread. While its edit is open it
- * is one thread's; an iterator over it fails when the map is changed under it.
+ * <p>A published map (its edit is closed) is immutable, and any thread may read it. While its edit is open, only one
+ * thread may use it. An iterator fails if the map changes during iteration.
  *
- * <p>Looking up, changing, and telling a key's rank cost O(log n). A B+ tree of up to 32 items a node; a node that loses
- * items is merged with a neighbour when both fit into one.
+ * <p>Lookup, change and rank cost O(log n). The map is a B+ tree with up to 32 items per node. A node that loses items
+ * is merged with a neighbour when both fit into one node.
  *
  * @param <K> keys; the order must tell different keys apart
  * @param <V> values
@@ -50,7 +50,7 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
     public record Entry<K, V>(K key, V value) {}
 
     /** An empty map of keys in their natural order. */
-    @SuppressWarnings("unchecked") // it has no keys and no values, and a change makes a map of its own
+    @SuppressWarnings("unchecked") // it is empty, and a change creates a new map
     public static <K extends Comparable<? super K>, V> OrderedMap<K, V> empty() {
         return (OrderedMap<K, V>) EMPTY;
     }
@@ -60,12 +60,12 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
         return new OrderedMap<>(order, null, null);
     }
 
-    /** How many keys. */
+    /** The number of keys. */
     public int size() {
         return root == null ? 0 : root.weight;
     }
 
-    /** Whether there are none. */
+    /** Whether the map has no keys. */
     public boolean isEmpty() {
         return root == null;
     }
@@ -111,7 +111,7 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
         return root == null ? null : entry(firstLeaf(root), 0);
     }
 
-    /** The first entry behind that key, which need not be there; or null. */
+    /** The first entry with a greater key, or null. The given key need not be in the map. */
     public @Nullable Entry<K, V> higher(K key) {
         Node node = root;
         if (node == null) {
@@ -136,24 +136,24 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
         return new Walk(null, true);
     }
 
-    /** The entries from that key on, or from behind it. */
+    /** Iterates from the given key if {@code inclusive}, otherwise from the next greater key. */
     public Iterator<Entry<K, V>> iterator(K from, boolean inclusive) {
         return new Walk(from, inclusive);
     }
 
-    /** The map with that key set to that value: this very map if it is {@code edit}'s own, or has the value already. */
+    /** Returns the map with the key set. That is this instance if {@code edit} created it or nothing changes. */
     public OrderedMap<K, V> put(Edit edit, K key, V value) {
         return change(edit, key, value, null);
     }
 
-    /** The map without that key: this very map if the key is not there or the map is {@code edit}'s own. */
+    /** Returns the map without the key. That is this instance if {@code edit} created it or nothing changes. */
     public OrderedMap<K, V> remove(Edit edit, K key) {
         return change(edit, key, null, null);
     }
 
     /**
-     * The map with what a function makes of the value of a key: one search instead of two. The function is given null if the key
-     * is not there, and gives null to have it removed. It must not change this map.
+     * Returns the map with a key's value replaced by the function's result, using a single search. The function
+     * receives null if the key is absent, and returns null to remove it. It must not change this map.
      */
     public OrderedMap<K, V> update(Edit edit, K key, UnaryOperator<@Nullable V> update) {
         return change(edit, key, null, update);
@@ -189,8 +189,8 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
     }
 
     /**
-     * Changes a key below a node, to a value or by a function; null if that changes nothing, and then nothing is copied. What it
-     * returns may have an item too many or too few, which is for its parent to settle.
+     * Sets or updates a key below a node. If nothing changes, copies nothing and returns null. The returned node may
+     * have one item too many or too few; its parent must rebalance it.
      */
     private @Nullable Node change(
             Edit edit, Node node, K key, @Nullable V value, @Nullable UnaryOperator<@Nullable V> update) {
@@ -242,7 +242,7 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
         left.ensure(left.count + right.count);
         System.arraycopy(right.slots, 0, left.slots, 2 * left.count, 2 * right.count);
         if (!left.leaf) {
-            // A node's first key is not kept up to date; as a separator the parent's is the one that holds.
+            // A node's first key is not kept up to date, so use the parent's separator.
             left.slots[2 * left.count] = parent.key(at + 1);
         }
         left.count += right.count;
@@ -252,8 +252,8 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
     }
 
     /**
-     * Cuts the upper half off an own node, or only the key that was just added if it is the last: keys that come in their
-     * order then fill their nodes.
+     * Splits off the upper half of a node that this edit owns. If the added key is the last, splits off only that key,
+     * so that ascending inserts fill their nodes.
      */
     private static Node split(Edit edit, Node left, Object added) {
         Node right = new Node(edit, left.leaf);
@@ -302,7 +302,7 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
         return at < 0 ? -at - 2 : at;
     }
 
-    /** Where a leaf has the key, or -1 minus where it belongs. */
+    /** The index of the key in a leaf, or -1 minus its insertion point. */
     private int search(Node leaf, K key) {
         return search(leaf, key, 0);
     }
@@ -328,7 +328,7 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
         return -low - 1;
     }
 
-    /** The same for numbers, which many maps go by: they are compared without asking the order, for a third of the time. */
+    /** Searches Long keys, which many maps use, without the comparator. This takes a third of the time. */
     @SuppressWarnings("NullAway") // below count, keys are there
     private static int searchNumber(Node node, long number, int from) {
         int low = from;
@@ -374,7 +374,7 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
         return text.append('}').toString();
     }
 
-    /** A leaf's items are values, an inner node's are nodes, each behind a key not above any of its keys. */
+    /** A leaf's items are values. An inner node's items are nodes, each with a lower bound of its keys. */
     private static final class Node {
         private static final int SLOTS_MAX = 2 * (ITEMS_MAX + 1);
 

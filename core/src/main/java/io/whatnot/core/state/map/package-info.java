@@ -1,6 +1,6 @@
 /**
- * The ordered map that the whole state is made of: path-copying, so that holding a root is holding an image, with edits
- * in place as long as nobody else can have seen a node. Bagwell's and Hickey's transients, on a B+ tree.
+ * The ordered map that stores the whole state. It uses path copying, so a reference to a root is a snapshot.
+ * Unpublished nodes are edited in place: Bagwell's and Hickey's transients, on a B+ tree.
  */
 @NullMarked
 package io.whatnot.core.state.map;

@@ -5,7 +5,7 @@ import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Detail;
 
-/** About how much memory a kept answer takes, computed alike on all nodes. */
+/** Estimates the memory use of a stored answer, identically on all nodes. */
 final class ResultSize {
     private static final int FIXED = 64;
     private static final int BLOCKER = 160;

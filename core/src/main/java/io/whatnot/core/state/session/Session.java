@@ -8,13 +8,13 @@ import io.whatnot.core.state.map.Edit;
 import io.whatnot.core.state.map.OrderedMap;
 
 /**
- * A client's presence.
+ * The replicated state of a client's session.
  *
- * <p>Only {@link Sessions} changes it, and in place only under the edit that it was made under. In a published state it never
- * changes.
+ * <p>Only {@link Sessions} changes it, and only the edit that created it may change it in place. In a published state
+ * it is immutable.
  */
 public final class Session {
-    /** What a session takes besides texts and answers: about. */
+    /** The estimated size of a session, without strings and answers. */
     static final long SESSION_BYTES = 600;
 
     private final Edit edit;
@@ -30,20 +30,20 @@ public final class Session {
     long endBytes;
     OrderedMap<Ephemeral, Boolean> ephemerals;
     int owned;
-    /** No answer, end, lease or waiting request of a higher sequence is known. */
+    /** An upper bound on the sequences of the session's answers, endings, leases and waiting requests. */
     long latest;
 
     /**
-     * What became of a wait or a lease.
+     * How a waiting request or a lease ended.
      *
-     * @param result what its client is told when it asks again
-     * @param tombstone whether this stands for a request that was cancelled and may still arrive; it is kept until the
-     *     mark has passed it
+     * @param result the answer if the client repeats the request
+     * @param tombstone whether this stands for a cancelled request that may still arrive; it is kept until the client
+     *     has acknowledged its sequence
      */
     public record End(Result result, boolean tombstone) {}
 
     /**
-     * Where an ephemeral element is; deeper ones come first, as they are deleted.
+     * The location of an ephemeral element. Deeper elements sort first, which is the order of deletion.
      *
      * @param namespace its namespace
      * @param path its path
@@ -69,7 +69,7 @@ public final class Session {
         this.ephemerals = OrderedMap.empty();
     }
 
-    /** This session if it may be changed in place under that edit, or else a copy that may be. */
+    /** Returns this session if the edit owns it, otherwise a copy that the edit owns. */
     Session own(Edit edit) {
         if (this.edit == edit) {
             return this;
@@ -91,17 +91,17 @@ public final class Session {
         actor = actor.as(role);
     }
 
-    /** The revision it was opened at. */
+    /** The session's id, which is the revision that opened it. */
     public long id() {
         return actor.session();
     }
 
-    /** What its client opened it with. */
+    /** The secret with which the client opened the session. */
     public Secret secret() {
         return secret;
     }
 
-    /** What its client calls itself. */
+    /** The name that the client chose. */
     public String name() {
         return actor.name();
     }
@@ -121,7 +121,7 @@ public final class Session {
         return deadlineMillis;
     }
 
-    /** The lowest sequence its client has no answer to, as far as it has said. */
+    /** The lowest sequence whose answer the client has not acknowledged. */
     public long mark() {
         return mark;
     }
@@ -136,7 +136,7 @@ public final class Session {
         return answerBytes;
     }
 
-    /** What became of its waits and leases that ended by no wish of its client, by sequence, until it knows. */
+    /** The endings of waits and leases that the client did not ask for, by sequence. Kept until acknowledged. */
     public OrderedMap<Long, End> ends() {
         return ends;
     }
@@ -146,7 +146,7 @@ public final class Session {
         return endBytes;
     }
 
-    /** The elements that end with it. */
+    /** The session's ephemeral elements. */
     public OrderedMap<Ephemeral, Boolean> ephemerals() {
         return ephemerals;
     }
@@ -156,7 +156,7 @@ public final class Session {
         return owned;
     }
 
-    /** About how much memory it takes, without what it holds, waits for and has registered; the same on all nodes. */
+    /** The estimated memory use in bytes, without leases, waiting requests and elements; the same on all nodes. */
     public long bytes() {
         return SESSION_BYTES + name().length() + answerBytes + endBytes;
     }

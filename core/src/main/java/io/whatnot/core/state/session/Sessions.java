@@ -22,10 +22,10 @@ public final class Sessions {
     private OrderedMap<Long, Session> sessions;
     private OrderedMap<Secret, Long> bySecret;
     private long bytes;
-    /** The one that was changed last: a command changes its session several times. */
+    /** Caches the session that was changed last, because a command changes its session several times. */
     private @Nullable Session last;
 
-    /** No session. */
+    /** Creates an instance without sessions. */
     public Sessions(Edit edit) {
         this.edit = edit;
         this.sessions = OrderedMap.empty();
@@ -56,17 +56,17 @@ public final class Sessions {
         return sessions;
     }
 
-    /** Those with a higher id, by id. */
+    /** The sessions with a higher id, in order of id. */
     public Iterator<OrderedMap.Entry<Long, Session>> after(long id) {
         return sessions.iterator(id, false);
     }
 
-    /** How many there are. */
+    /** The number of sessions. */
     public int count() {
         return sessions.size();
     }
 
-    /** About how much memory they take, without what they hold and wait for. */
+    /** The estimated memory use in bytes, without leases and waiting requests. */
     public long bytes() {
         return bytes;
     }
@@ -87,12 +87,12 @@ public final class Sessions {
         editable(id).deadlineMillis = deadlineMillis;
     }
 
-    /** A session's client has been allowed something by that role: what it does is in this role from now on. */
+    /** Records the role that allowed the session's latest command. The session acts in this role from now on. */
     public void actAs(long id, String role) {
         editable(id).actAs(role);
     }
 
-    /** Takes a session away. */
+    /** Removes a session. */
     public void remove(Session session) {
         bytes -= require(session.id()).bytes();
         last = null;
@@ -117,7 +117,7 @@ public final class Sessions {
 
     // ---- exactly once
 
-    /** Forgets what the client says it knows: answers below its mark, and the ends it names. */
+    /** Discards the answers and endings that the request acknowledges. */
     public void acknowledge(Request request) {
         Session session = require(request.session());
         if (request.mark() > session.mark) {
@@ -173,13 +173,13 @@ public final class Sessions {
         bytes += more;
     }
 
-    /** Whether nothing can be known of a request: nearly always, and then there is no need to look for what it was answered. */
+    /** Whether the request is certainly new, so that no earlier answer needs to be looked up. Nearly always true. */
     public boolean isNew(Request request) {
         Session session = require(request.session());
         return request.sequence() > session.latest && request.sequence() >= session.mark;
     }
 
-    /** What the request was answered before, as far as the session knows: an answer kept, an end, or that it is stale. */
+    /** The stored answer or ending of a request, a refusal if the request is stale, or null. */
     public @Nullable Result answerTo(Request request) {
         Session session = require(request.session());
         End end = session.ends().get(request.sequence());
@@ -212,7 +212,7 @@ public final class Sessions {
         return null;
     }
 
-    /** Keeps an answer until the client's mark has passed it. */
+    /** Stores an answer until the client acknowledges it. */
     public void keep(Request request, Result answer) {
         Session session = editable(request.session());
         session.answers = session.answers.put(edit, request.sequence(), answer);
@@ -220,26 +220,26 @@ public final class Sessions {
         countAnswer(session, ResultSize.of(answer));
     }
 
-    /** Notes what became of a wait or lease, until the client knows. */
+    /** Stores the ending of a wait or lease until the client acknowledges it. */
     public void noteEnd(long session, long sequence, Result result) {
         putEnd(editable(session), sequence, new End(result, false));
     }
 
-    /** What was noted of an end is no longer true. */
+    /** Discards a stored ending that is no longer true. */
     public void forgetEnd(long session, long sequence) {
         removeEnd(editable(session), sequence);
     }
 
-    /** What was noted of the end of a wait or lease, or null. */
+    /** The stored ending of a wait or lease, or null. */
     public @Nullable Result endOf(long session, long sequence) {
         End end = require(session).ends().get(sequence);
         return end == null || end.tombstone() ? null : end.result();
     }
 
     /**
-     * The client is done with a request for a lease, so whatever was noted of its end is forgotten. But another copy of
-     * the request may still be under way: until the mark has passed it, it is to be refused when it arrives. What has
-     * arrived and was answered for good has its answer kept, and needs no refusal.
+     * Discards the stored ending of a lease request that the client is done with. A duplicate of the request may still
+     * be in flight, so a tombstone refuses it until the client has acknowledged its sequence. A request with a stored
+     * final answer needs no tombstone.
      */
     public void bury(long session, long sequence) {
         Session noted = editable(session);
@@ -253,7 +253,7 @@ public final class Sessions {
         }
     }
 
-    /** Adds to a session that was opened anew what an image says of it. */
+    /** Restores the mark, answers and endings of a newly opened session from an image. */
     public void restore(long id, long mark, NavigableMap<Long, Result> answers, NavigableMap<Long, End> ends) {
         Session session = editable(id);
         session.mark = mark;
@@ -267,7 +267,7 @@ public final class Sessions {
         }
     }
 
-    // ---- what it owns
+    // ---- owned resources
 
     /** Counts the targets of a lease or a waiting request that a session owns from now on. */
     public void own(LeaseId id, int targets) {
@@ -276,12 +276,12 @@ public final class Sessions {
         session.latest = Math.max(session.latest, id.sequence());
     }
 
-    /** Counts them no more. */
+    /** Subtracts the targets of a lease or waiting request from its session's count. */
     public void disown(LeaseId id, int targets) {
         editable(id.session()).owned -= targets;
     }
 
-    /** Notes that an element ends with a session. */
+    /** Adds an ephemeral element to a session. */
     public void addEphemeral(long session, String namespace, AbsolutePath path) {
         Session owner = editable(session);
         Ephemeral ephemeral = new Ephemeral(namespace, path);
@@ -289,14 +289,14 @@ public final class Sessions {
         owner.ephemerals = owner.ephemerals.put(edit, ephemeral, true);
     }
 
-    /** Notes that an element ends with a session no more. */
+    /** Removes an ephemeral element from a session. */
     public void removeEphemeral(long session, String namespace, AbsolutePath path) {
         Session owner = editable(session);
         owner.ephemerals = owner.ephemerals.remove(edit, new Ephemeral(namespace, path));
         owner.owned--;
     }
 
-    /** The session of that id, which is there. */
+    /** The session with the given id, which must exist. */
     public Session require(long id) {
         Session session = get(id);
         if (session == null) {

@@ -14,8 +14,8 @@ import io.whatnot.core.model.Value;
  * @param createRevision when it was registered
  * @param modRevision when it last changed
  * @param actor who changed it last
- * @param ttlMillis after so long without a put it is deleted; 0 for never
- * @param deadlineMillis when that is, in cluster time; 0 for never
+ * @param ttlMillis the time without a put after which it is deleted; 0 for never
+ * @param deadlineMillis when the ttl expires, in cluster time; 0 for never
  * @param ephemeralSession the session whose end deletes it; 0 for none
  */
 public record Element(
@@ -27,7 +27,7 @@ public record Element(
         long ttlMillis,
         long deadlineMillis,
         long ephemeralSession) {
-    /** Whether it ends by itself; then nothing may be registered below it. */
+    /** Whether the element has a ttl or is ephemeral. Such an element can't have children. */
     public boolean isPassing() {
         return ttlMillis != 0 || ephemeralSession != 0;
     }

@@ -5,8 +5,7 @@ import io.whatnot.core.state.map.Edit;
 import io.whatnot.core.state.map.OrderedMap;
 
 /**
- * A registered element and what is registered below it. It is changed in place under the edit that it was made under, and
- * copied under any other.
+ * A registered element and its subtree. The edit that created a node changes it in place; any other edit copies it.
  */
 final class ElementNode {
     static final OrderedMap<String, ElementNode> NO_CHILDREN = OrderedMap.empty(SubPath::compareNames);
@@ -17,7 +16,7 @@ final class ElementNode {
     int below;
     private Activity activity = Activity.NONE;
 
-    /** Kept apart, for most elements are in namespaces where it is not noted. */
+    /** A separate object, because most elements are in namespaces that don't record activity. */
     private record Activity(long activeMillis, long coveredMillis) {
         static final Activity NONE = new Activity(0, 0);
     }
@@ -28,7 +27,7 @@ final class ElementNode {
         this.children = NO_CHILDREN;
     }
 
-    /** This node if it may be changed in place under that edit, or else a copy that may be. */
+    /** Returns this node if the edit owns it, otherwise a copy that the edit owns. */
     ElementNode own(Edit edit) {
         if (this.edit == edit) {
             return this;
@@ -40,7 +39,7 @@ final class ElementNode {
         return copy;
     }
 
-    /** The child of that name, to be changed, of a node that may be changed in place itself. */
+    /** Returns the named child for in-place changes. The current edit must own this node. */
     ElementNode ownChild(String section) {
         ElementNode child = children.get(section);
         if (child == null) {
@@ -68,22 +67,22 @@ final class ElementNode {
         return below;
     }
 
-    /** When somebody last had to do with it or anything below, as far as that was noted. */
+    /** The time of the last recorded activity at or below this element. */
     long activeMillis() {
         return activity.activeMillis;
     }
 
-    /** When somebody last had to do with all of that at once, by a lock on the prefix. */
+    /** The time of the last activity that covered the whole subtree, through a prefix lock. */
     long coveredMillis() {
         return activity.coveredMillis;
     }
 
-    /** Notes both. */
+    /** Sets both activity times. */
     void noteActivity(long activeMillis, long coveredMillis) {
         activity = new Activity(activeMillis, coveredMillis);
     }
 
-    /** Itself and all below. */
+    /** The number of elements in the subtree, including this element. */
     int weight() {
         return below + 1;
     }

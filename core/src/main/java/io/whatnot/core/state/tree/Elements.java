@@ -19,13 +19,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The registered elements of all namespaces. An element's ancestors are registered too; the root always is.
  *
- * <p>Questions cost O(depth), listings besides what they list; a change copies the path from the root once an entry.
+ * <p>A lookup costs O(depth), and a listing adds the size of its result. Changes copy the path from the root once per
+ * log entry.
  */
 public final class Elements {
-    /** What a namespace takes besides its name and its elements: about. */
+    /** The estimated size of a namespace, without its name and elements. */
     public static final long NAMESPACE_BYTES = 300;
 
-    /** What an element takes besides its path and value: about. */
+    /** The estimated size of an element, without its path and value. */
     private static final long ELEMENT_BYTES = 300;
 
     private static final long DEADLINE_BYTES = 150;
@@ -67,12 +68,12 @@ public final class Elements {
     /**
      * An element and where it is.
      *
-     * @param path where
-     * @param element what
+     * @param path the element's path
+     * @param element the element
      */
     public record Placed(AbsolutePath path, Element element) {}
 
-    /** No namespace at all. */
+    /** Creates an instance without namespaces. */
     public Elements(Edit edit) {
         this.edit = edit;
         this.trees = OrderedMap.empty();
@@ -92,7 +93,7 @@ public final class Elements {
         return trees.containsKey(namespace);
     }
 
-    /** The same name; of a namespace that is there the very text that is kept, so that what lives in it need not keep another. */
+    /** Returns the stored instance of the name if the namespace exists, so that its objects share one string. */
     public String sharedName(String namespace) {
         Tree tree = trees.get(namespace);
         return tree == null ? namespace : tree.name;
@@ -142,14 +143,14 @@ public final class Elements {
         count(tree, NAMESPACE_BYTES + namespace.length() + bytes(AbsolutePath.ROOT, root));
     }
 
-    /** Takes a namespace away. */
+    /** Removes a namespace. */
     public void dropNamespace(String namespace) {
         Tree gone = trees.get(namespace);
         bytes -= gone == null ? 0 : gone.bytes;
         trees = trees.remove(edit, namespace);
     }
 
-    // ---- questions
+    // ---- queries
 
     /** What is registered at a path of a namespace, or null. A namespace that isn't there is like an empty one. */
     public @Nullable Element get(String namespace, AbsolutePath path) {
@@ -177,7 +178,7 @@ public final class Elements {
     }
 
     /**
-     * The elements below a path, in the order of paths, from behind {@code after}.
+     * The elements below a path, in path order, starting after {@code after}.
      *
      * @param recursive everything below, or only the children
      */
@@ -186,7 +187,7 @@ public final class Elements {
     }
 
     /**
-     * The paths that registering {@code path} would register: itself, if it isn't, and its missing ancestors, from the top.
+     * The paths that registering {@code path} would create: its missing ancestors from the top, then itself if missing.
      *
      * @param closest the deepest registered path at or above it
      */
@@ -203,7 +204,7 @@ public final class Elements {
 
     // ---- rules
 
-    /** Refuses to register something below an element that ends by itself. */
+    /** Refuses to register a path below an element that has a ttl or is ephemeral. */
     public static @Nullable Refused refuseBelowPassing(Placed closest, AbsolutePath path) {
         if (!closest.path.equals(path) && closest.element.isPassing()) {
             return new Refused(
@@ -214,7 +215,7 @@ public final class Elements {
         return null;
     }
 
-    /** Refuses to let an element end by itself that has children. */
+    /** Refuses to give a ttl to the root or to an element with children, or to make it ephemeral. */
     public @Nullable Refused refusePassing(String namespace, AbsolutePath path, boolean passing) {
         if (!passing) {
             return null;
@@ -277,7 +278,7 @@ public final class Elements {
         put(tree, tree.root, path, 0, element);
     }
 
-    /** Tells whether it was not registered before. */
+    /** Returns true if the element is new. */
     private boolean put(Tree tree, ElementNode node, AbsolutePath path, int depth, Element element) {
         if (depth == path.depth()) {
             count(tree, bytes(path, element) - bytes(path, node.element));
@@ -296,9 +297,9 @@ public final class Elements {
     }
 
     /**
-     * Ends the registration of an element and of everything below it; of the root, of everything below it alone.
+     * Removes an element and its subtree. For the root, removes only the descendants.
      *
-     * @return what was registered, deepest first, then in the order of paths
+     * @return the removed elements, deepest first, then in path order
      */
     public List<Placed> remove(String namespace, AbsolutePath path) {
         ElementNode node = node(namespace, path);
@@ -336,10 +337,9 @@ public final class Elements {
     // ---- activity
 
     /**
-     * Notes that somebody has to do with a path, and so with everything on the way to it: with what is registered of that.
-     * O(depth).
+     * Records activity at a path and at its ancestors, as far as they are registered. O(depth).
      *
-     * @param below whether with everything below the path too
+     * @param below whether the activity also covers the whole subtree
      */
     public void noteActivity(String namespace, AbsolutePath path, boolean below, long nowMillis) {
         if (!trees.containsKey(namespace)) {
@@ -356,7 +356,7 @@ public final class Elements {
         node.noteActivity(nowMillis, below ? nowMillis : node.coveredMillis());
     }
 
-    /** When somebody last had to do with a registered path or anything below, as far as that was noted. O(depth). */
+    /** The time of the last recorded activity at or below a registered path. O(depth). */
     public long activeMillis(String namespace, AbsolutePath path) {
         ElementNode node = tree(namespace).root;
         long covered = node.coveredMillis();
@@ -370,14 +370,15 @@ public final class Elements {
         return Math.max(node.activeMillis(), covered);
     }
 
-    /** What was noted for a registered path, for an image: its activity, and that of all below at once. */
+    /** The activity times of a registered path, for an image: {@code activeMillis} and {@code coveredMillis}. */
     public long[] noted(String namespace, AbsolutePath path) {
         ElementNode root = tree(namespace).root;
-        ElementNode node = root.activeMillis() == 0 ? null : TreeWalk.find(root, path); // or nothing ever was
+        // If the root has no recorded activity, no element has.
+        ElementNode node = root.activeMillis() == 0 ? null : TreeWalk.find(root, path);
         return node == null ? new long[2] : new long[] {node.activeMillis(), node.coveredMillis()};
     }
 
-    /** Sets what was noted for a registered path, from an image. */
+    /** Restores the activity times of a registered path from an image. */
     public void restoreActivity(String namespace, AbsolutePath path, long activeMillis, long coveredMillis) {
         ElementNode node = editable(namespace).root;
         for (int depth = 0; depth < path.depth(); depth++) {
@@ -387,7 +388,7 @@ public final class Elements {
     }
 
     /**
-     * Looks for what is idle at and below a path, from behind {@code after} on; null: from the beginning. Changes nothing.
+     * Searches for idle elements at and below a path. Resumes after {@code after}, unless it is null. Changes nothing.
      *
      * @return whether it got to the end
      */
@@ -409,13 +410,13 @@ public final class Elements {
         bytes += more;
     }
 
-    /** A namespace's tree; of one that is not made yet, the tree it would have. */
+    /** A namespace's tree; a tree with only the root if the namespace does not exist yet. */
     private Tree tree(String namespace) {
         Tree tree = trees.get(namespace);
         return tree == null ? UNBORN : tree;
     }
 
-    /** The tree of a namespace that is there, to be changed. */
+    /** The tree of an existing namespace, for in-place changes. */
     private Tree editable(String namespace) {
         edit.requireOpen();
         Tree tree = trees.get(namespace);

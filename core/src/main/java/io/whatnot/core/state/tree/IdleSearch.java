@@ -9,10 +9,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what may be pruned: idle elements below which nothing stays. Children are seen before their parents, so that an idle
- * subtree goes as a whole; wherever the search stops, what it has found leaves no orphan.
+ * Finds the elements to prune: idle elements with no remaining children. It visits children before their parents, so an
+ * idle subtree is pruned as a whole. Wherever the search stops, pruning its result leaves no orphan.
  *
- * <p>It looks at no more elements than it may, whatever the size of the tree, and remembers where it stopped.
+ * <p>The search visits a limited number of elements, whatever the size of the tree, and remembers where it stopped.
  */
 public final class IdleSearch {
     private final Rule rule;
@@ -24,25 +24,25 @@ public final class IdleSearch {
     private int looks;
     private long bytes;
 
-    /** What decides about each element. */
+    /** Decides which elements to prune. */
     public interface Rule {
-        /** Whether another rule holds for a path and all below it. */
+        /** Whether another rule applies to the path and its subtree. */
         boolean isAnothers(AbsolutePath path);
 
-        /** Whether an element goes that has nothing below it, and was last active then. */
+        /** Whether to prune an element that has no remaining children and was last active at the given time. */
         boolean goes(Elements.Placed placed, long activeMillis);
 
-        /** About how many bytes it takes to tell of that. */
+        /** The estimated size in bytes of the event for pruning the element. */
         long bytes(Elements.Placed placed);
     }
 
     /**
-     * A search.
+     * Creates a search with the given limits.
      *
-     * @param rule what decides
+     * @param rule decides which elements to prune
      * @param looksMax how many elements it may look at
      * @param foundMax how many it may find
-     * @param bytesMax how many bytes, about, it may take to tell of what it finds; one more may go beyond
+     * @param bytesMax the limit on the estimated bytes of the events; the last element may exceed it
      */
     public IdleSearch(Rule rule, int looksMax, int foundMax, long bytesMax) {
         this.rule = rule;
@@ -51,7 +51,7 @@ public final class IdleSearch {
         this.bytesMax = bytesMax;
     }
 
-    /** What it has found, children before their parents. */
+    /** The elements to prune, children before their parents. */
     public List<Elements.Placed> found() {
         return found;
     }
@@ -61,12 +61,12 @@ public final class IdleSearch {
         return looks;
     }
 
-    /** The last element that it looked at, behind which to go on; null if there was none. */
+    /** The last visited element, after which the next search resumes; null if there was none. */
     public @Nullable AbsolutePath last() {
         return last;
     }
 
-    /** Looks at all that comes behind {@code after} in a subtree, its root last; false if it has to stop. */
+    /** Visits a subtree from after {@code after}, its root last. Returns false if it reaches a limit. */
     boolean visit(ElementNode node, AbsolutePath path, @Nullable AbsolutePath after, long coveredMillis) {
         AbsolutePath within = after != null && after.depth() > path.depth() && after.startsWith(path) ? after : null;
         Iterator<OrderedMap.Entry<String, ElementNode>> children = within == null

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The pruning policies of all namespaces. The nearest one at or above a path is in force there. */
 public final class Policies {
-    /** What a policy takes besides its texts, its deadline included: about. */
+    /** The estimated size of a policy and its deadline, without strings. */
     private static final long POLICY_BYTES = 600;
 
     private static final OrderedMap<AbsolutePath, Policy> NONE = OrderedMap.empty();
@@ -19,14 +19,14 @@ public final class Policies {
     private long bytes;
 
     /**
-     * A policy, and how far the search for what is to be pruned by it has got.
+     * A pruning policy and the progress of its sweep.
      *
      * @param idleAfterMillis how long elements are idle before they are removed; 0 for never
-     * @param retainValues whether those that hold a value stay
-     * @param sinceMillis from when on they count as idle
-     * @param dueMillis when the search begins again, or goes on; 0 if never
-     * @param cursor the path behind which it goes on; null if it begins
-     * @param earliestMillis the earliest that something which it has seen may have to go
+     * @param retainValues whether elements with a value are kept
+     * @param sinceMillis the earliest time from which elements count as idle
+     * @param dueMillis when the sweep starts or resumes; 0 for never
+     * @param cursor the path after which the sweep resumes; null to start from the beginning
+     * @param earliestMillis the earliest time at which a visited element can be due for pruning
      */
     public record Policy(
             long idleAfterMillis,
@@ -35,23 +35,23 @@ public final class Policies {
             long dueMillis,
             @Nullable AbsolutePath cursor,
             long earliestMillis) {
-        /** Whether nothing is pruned by it. */
+        /** Whether this policy never prunes. */
         public boolean never() {
             return idleAfterMillis == 0;
         }
 
-        /** The same, searched for from the beginning then. */
+        /** Returns a copy whose sweep starts from the beginning at the given time. */
         public Policy startingAt(long atMillis) {
             return new Policy(idleAfterMillis, retainValues, sinceMillis, atMillis, null, 0);
         }
 
-        /** The same, searched for from behind the cursor on then. */
+        /** Returns a copy whose sweep resumes after the given path at the given time. */
         public Policy goingOnAt(long atMillis, @Nullable AbsolutePath behind, long earliest) {
             return new Policy(idleAfterMillis, retainValues, sinceMillis, atMillis, behind, earliest);
         }
     }
 
-    /** No policies. */
+    /** Creates an instance without policies. */
     public Policies(Edit edit) {
         this.edit = edit;
         this.policies = OrderedMap.empty();
@@ -78,14 +78,14 @@ public final class Policies {
                 + (cursor == null ? 0 : cursor.toString().length());
     }
 
-    /** The names of the namespaces that have any, in order. */
+    /** The names of the namespaces that have policies, in order. */
     public List<String> namespaces() {
         List<String> names = new ArrayList<>(policies.size());
         policies.forEach(namespace -> names.add(namespace.key()));
         return names;
     }
 
-    /** Those of a namespace, by path. */
+    /** The policies of a namespace, by path. */
     public OrderedMap<AbsolutePath, Policy> in(String namespace) {
         OrderedMap<AbsolutePath, Policy> found = policies.get(namespace);
         return found == null ? NONE : found;
@@ -116,7 +116,7 @@ public final class Policies {
         policies = policies.put(edit, namespace, in(namespace).put(edit, path, policy));
     }
 
-    /** Takes the policy of a path away, if it has one. */
+    /** Removes the policy of a path, if it has one. */
     public void remove(String namespace, AbsolutePath path) {
         Policy before = at(namespace, path);
         if (before != null) {

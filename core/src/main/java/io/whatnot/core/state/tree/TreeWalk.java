@@ -9,7 +9,7 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/** The elements below a path in the order of paths, a parent before its children, from behind a given path on. */
+/** Iterates over the elements below a path in path order, parents first, starting after a given path. */
 final class TreeWalk implements Iterator<Elements.Placed> {
     private record Level(AbsolutePath path, Iterator<OrderedMap.Entry<String, ElementNode>> children) {}
 
@@ -22,7 +22,7 @@ final class TreeWalk implements Iterator<Elements.Placed> {
         if (node == null) {
             return;
         }
-        // Down along `after` as far as it is there; each level goes on behind the section that was taken.
+        // Descend along `after` as far as it exists. Each level resumes after the section that was followed.
         AbsolutePath here = path;
         for (int depth = path.depth(); recursive && depth < after.depth(); depth++) {
             String section = after.section(depth);
