@@ -71,7 +71,7 @@ public final class FeatureLevel {
         int needed = command.minLevel();
         return new Result.Refused(
                 ErrorCode.UNSUPPORTED,
-                command.getClass().getSimpleName() + " as it was asked for needs feature level " + needed
+                command.getClass().getSimpleName() + " with these options needs feature level " + needed
                         + ", and the cluster is at " + level
                         + ": upgrade all nodes to a version that supports it, then run \"whatnot admin level " + needed
                         + "\"");

@@ -37,6 +37,12 @@ class PathAlgebraTest {
     }
 
     @Test
+    void aParentDoesNotHaveTheLastSectionOfItsChild() {
+        AbsolutePath parent = ABC.parent().orElseThrow();
+        assertThatThrownBy(() -> parent.section(2)).isInstanceOf(IndexOutOfBoundsException.class);
+    }
+
+    @Test
     void sectionsDepthAndNameAreThoseOfTheText() {
         assertThat(ABC.sections()).containsExactly("a", "b", "c");
         assertThat(ABC.depth()).isEqualTo(3);

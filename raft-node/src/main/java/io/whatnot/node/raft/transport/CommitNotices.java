@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Notifies followers immediately that entries are committed. JRaft does so only with the next entry or heartbeat, so
- * after a single change a follower's watchers and readers would wait for up to 50 ms.
+ * after a single change a follower's watchers and readers would wait for up to 200 ms.
  *
  * <p>A notice is a heartbeat: an append without entries, for the last entry that the follower has acknowledged. The
  * leader sends it when it has applied that entry and has sent no later one. Entries in quick succession carry the
