@@ -70,7 +70,8 @@ final class ClockJumpTest {
 
     @Test
     void aLeaseThatSurvivesAJumpIsReportedAsLostAtItsEarlierDeadline() {
-        LeaseContext lease = ns.lease("/x").ttl(Duration.ofSeconds(7)).acquireAsync().join();
+        LeaseContext lease =
+                ns.lease("/x").ttl(Duration.ofSeconds(7)).acquireAsync().join();
         a.every(FakeCall.anything(), FakeCall.requestLost());
         b.isNowhere();
         cluster.clock.setWallClockOn(5_000);

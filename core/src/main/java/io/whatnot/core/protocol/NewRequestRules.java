@@ -27,8 +27,9 @@ final class NewRequestRules {
 
     private static void secret(V1.Secret secret) {
         if (secret.getHigh() == 0 && secret.getLow() == 0) {
-            throw new IllegalArgumentException("the session's secret is missing or 0; send 128 random bits, since clients"
-                    + " with the same secret share one session");
+            throw new IllegalArgumentException(
+                    "the session's secret is missing or 0; send 128 random bits, since clients"
+                            + " with the same secret share one session");
         }
     }
 

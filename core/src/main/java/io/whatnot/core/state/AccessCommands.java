@@ -51,7 +51,7 @@ final class AccessCommands {
             return new Refused(
                     ErrorCode.INVALID_ARGUMENT,
                     "this cluster has no access control, so it has no users or roles; to enable it, set"
- + " access.administrators on the nodes");
+                            + " access.administrators on the nodes");
         }
         Step attempt = step.attempt();
         attempt.revision();
@@ -175,8 +175,8 @@ final class AccessCommands {
             return null;
         }
         if (before.size() >= Role.PERMISSIONS_MAX) {
-            return full(
-                    "role " + add.role() + " has " + before.size() + " permissions, which is the limit; remove one first");
+            return full("role " + add.role() + " has " + before.size()
+                    + " permissions, which is the limit; remove one first");
         }
         Refused refused = state.refuseGrowth();
         if (refused == null) {
@@ -198,7 +198,8 @@ final class AccessCommands {
         }
         User user = account.user();
         if (user.roles().size() >= User.ROLES_MAX && !user.roles().contains(grant.role())) {
-            return full("user " + user.name() + " has " + User.ROLES_MAX + " roles, which is the limit; revoke one first");
+            return full(
+                    "user " + user.name() + " has " + User.ROLES_MAX + " roles, which is the limit; revoke one first");
         }
         List<String> roles =
                 Stream.concat(user.roles().stream(), Stream.of(grant.role())).toList();
@@ -235,15 +236,14 @@ final class AccessCommands {
     private static Refused noSuchRole(String role) {
         return new Refused(
                 ErrorCode.INVALID_ARGUMENT,
-                "there is no role " + role + "; to create it, give it a permission: whatnot role allow "
-                        + role + " ...");
+                "there is no role " + role + "; to create it, give it a permission: whatnot role allow " + role
+                        + " ...");
     }
 
     private static Refused noSuchUser(String user) {
         return new Refused(
                 ErrorCode.INVALID_ARGUMENT,
-                "there is no user " + user + "; to create the user, grant a role: whatnot grant " + user
-                        + " ROLE");
+                "there is no user " + user + "; to create the user, grant a role: whatnot grant " + user + " ROLE");
     }
 
     /**

@@ -80,8 +80,7 @@ final class AdminCommands {
         }
         if (command instanceof AdminCommand.ChangeMembers change) {
             return new Refused(
-                    ErrorCode.INVALID_ARGUMENT,
-                    change + " can't be a log entry; send it to the leader as a request");
+                    ErrorCode.INVALID_ARGUMENT, change + " can't be a log entry; send it to the leader as a request");
         }
         throw new AssertionError(command);
     }

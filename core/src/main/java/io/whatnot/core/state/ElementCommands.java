@@ -243,7 +243,7 @@ final class ElementCommands {
             return new Refused(
                     ErrorCode.RESOURCE_EXHAUSTED,
                     "session " + session + " owns " + owned + " locks, queued requests and ephemeral elements,"
- + " which is the limit (setting ownedMax); release some first");
+                            + " which is the limit (setting ownedMax); release some first");
         }
         return null;
     }

@@ -93,7 +93,8 @@ final class LeaseCommands {
             if (state.locks.trace().queueLength(acquire.namespace(), target) >= settings.waitersMax()) {
                 return new Refused(
                         ErrorCode.TOO_MANY_WAITERS,
-                        settings.waitersMax() + " requests wait at " + target.path() + ", which is the limit (setting waitersMax); try again later");
+                        settings.waitersMax() + " requests wait at " + target.path()
+                                + ", which is the limit (setting waitersMax); try again later");
             }
         }
         List<Locks.Wait> deadlock = deadlock(state, asked);
@@ -131,7 +132,7 @@ final class LeaseCommands {
                     : new Refused(
                             ErrorCode.INVALID_ARGUMENT,
                             "lease " + id + " was acquired without a ttl, so it lives as long as its session"
- + " and can't get a ttl later");
+                                    + " and can't get a ttl later");
         }
         long ttl = renew.ttlMillis() == 0 ? lease.ttlMillis() : renew.ttlMillis();
         return new Result.Renewed(Leases.renewed(state, lease, ttl).deadlineMillis());

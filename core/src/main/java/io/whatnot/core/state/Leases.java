@@ -93,8 +93,8 @@ final class Leases {
                 .collect(Collectors.joining("; "));
         return new Refused(
                 ErrorCode.DEADLOCK,
-                "waiting for " + request.targets() + " would cause a deadlock of " + deadlock.size()
-                        + " owners: " + words,
+                "waiting for " + request.targets() + " would cause a deadlock of " + deadlock.size() + " owners: "
+                        + words,
                 new Detail.Deadlock(deadlock.size(), shown));
     }
 

@@ -56,7 +56,7 @@ final class RecoveryCommands {
         if (epoch > Revision.EPOCH_MAX) {
             LOG.error(
                     "epoch {} can't begin: the last possible epoch is {}; this cluster accepts no more requests."
- + " Export its data and bootstrap a new cluster",
+                            + " Export its data and bootstrap a new cluster",
                     epoch,
                     Revision.EPOCH_MAX);
             return new Refused(
@@ -67,10 +67,14 @@ final class RecoveryCommands {
             return new Result.Done(new Revision(Revision.startOf(epoch)));
         }
         if (epoch < state.epoch || Revision.startOf(epoch) <= state.revision) {
-            LOG.error("epoch {} can't begin: the cluster is already in epoch {}", epoch, Revision.epochOf(state.revision));
+            LOG.error(
+                    "epoch {} can't begin: the cluster is already in epoch {}",
+                    epoch,
+                    Revision.epochOf(state.revision));
             return new Refused(
                     ErrorCode.INVALID_ARGUMENT,
-                    "epoch " + epoch + " can't begin: the cluster is already in epoch " + Revision.epochOf(state.revision));
+                    "epoch " + epoch + " can't begin: the cluster is already in epoch "
+                            + Revision.epochOf(state.revision));
         }
         if (state.isRecovering()) {
             state.removeDeadline(Deadline.ofRecovery(state.recoveringUntilMillis));
@@ -144,8 +148,7 @@ final class RecoveryCommands {
     /** Recreates a lost session with its old id. Ids are revisions, which only increase, so the id is still free. */
     private static @Nullable Refused remake(State state, SessionCommand.Reclaim reclaim) {
         if (state.sessions.get(reclaim.secret()) != null) {
-            return new Refused(
-                    ErrorCode.UNAUTHENTICATED, "that is not the secret of session " + reclaim.session());
+            return new Refused(ErrorCode.UNAUTHENTICATED, "that is not the secret of session " + reclaim.session());
         }
         Refused full = SessionRules.refuseOneMore(state);
         if (full != null) {

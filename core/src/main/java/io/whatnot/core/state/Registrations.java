@@ -60,8 +60,9 @@ final class Registrations {
         }
         return new Refused(
                 ErrorCode.RESOURCE_EXHAUSTED,
-                "deleting " + path + " recursively needs " + count + " events, and would exceed the limit for one command: " + state.settings.eventsMax() + " events or " + state.settings.eventBytesMax()
-                        + " bytes; delete it in steps");
+                "deleting " + path + " recursively needs " + count
+                        + " events, and would exceed the limit for one command: " + state.settings.eventsMax()
+                        + " events or " + state.settings.eventBytesMax() + " bytes; delete it in steps");
     }
 
     /** Records the element's deadline if it has a ttl, and adds it to its session if it is ephemeral. */

@@ -106,7 +106,7 @@ public final class Viewer {
                 ? null
                 : new Refused(
                         ErrorCode.PERMISSION_DENIED,
-                        "only an administrator may see that; user "
-                                + user + " does not have the admin right at all paths in all namespaces");
+                        "only an administrator may see that; user " + user
+                                + " does not have the admin right at all paths in all namespaces");
     }
 }

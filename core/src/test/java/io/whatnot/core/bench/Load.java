@@ -122,7 +122,8 @@ public final class Load {
             clients.add(new Client(((Result.Opened) opened).session()));
         }
         for (int first = 0; first < elements; first += ELEMENTS) {
-            apply(entry(IntStream.range(first, first + ELEMENTS).mapToObj(this::put).toList()));
+            apply(entry(
+                    IntStream.range(first, first + ELEMENTS).mapToObj(this::put).toList()));
         }
         if (kind == Kind.HAND_OVER) {
             handOver();

@@ -193,7 +193,8 @@ public final class Sessions {
         if (request.sequence() < session.mark()) {
             return new Result.Refused(
                     ErrorCode.STALE_REQUEST,
-                    "request " + request.sequence() + " is too old: the client has acknowledged all answers before request " + session.mark()
+                    "request " + request.sequence()
+                            + " is too old: the client has acknowledged all answers before request " + session.mark()
                             + ", so the request is not executed again");
         }
         return null;
@@ -246,7 +247,8 @@ public final class Sessions {
         if (sequence >= noted.mark() && !noted.answers().containsKey(sequence)) {
             Result refusal = new Result.Refused(
                     ErrorCode.STALE_REQUEST,
-                    "request " + sequence + " was cancelled, or its lease has ended, and the client has acknowledged that");
+                    "request " + sequence
+                            + " was cancelled, or its lease has ended, and the client has acknowledged that");
             putEnd(noted, sequence, new End(refusal, true));
         } else {
             removeEnd(noted, sequence);

@@ -241,11 +241,14 @@ public final class Elements {
         if (condition.ifAbsent() && present != null) {
             return new Refused(
                     ErrorCode.ELEMENT_EXISTS,
-                    path + " is already registered with version " + present.version() + ", but the request requires that it is absent",
+                    path + " is already registered with version " + present.version()
+                            + ", but the request requires that it is absent",
                     present(present));
         }
         if (condition.ifPresent() && present == null) {
-            return new Refused(ErrorCode.NO_SUCH_ELEMENT, path + " is not registered, but the request requires that it is present");
+            return new Refused(
+                    ErrorCode.NO_SUCH_ELEMENT,
+                    path + " is not registered, but the request requires that it is present");
         }
         if (condition.ifVersion() != 0 && (present == null || present.version() != condition.ifVersion())) {
             return new Refused(
