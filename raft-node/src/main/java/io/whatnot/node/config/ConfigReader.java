@@ -412,7 +412,7 @@ public final class ConfigReader {
         return text;
     }
 
-    /** The value of the setting or, if it is not set, this node's endpoint under {@code nodes}. */
+    /** The value of the setting or, if it is not set, this node's endpoint under "nodes". */
     private Raw endpoint(Setting setting, String fallback, String node) {
         String text = text(setting);
         if (text.isEmpty()) {
