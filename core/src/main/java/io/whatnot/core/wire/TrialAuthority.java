@@ -1,6 +1,7 @@
 package io.whatnot.core.wire;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,9 +10,12 @@ import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -79,6 +83,37 @@ public final class TrialAuthority {
                 .map(host -> (host.matches("[0-9.]+|.*:.*") ? "ip:" : "dns:") + host)
                 .collect(Collectors.joining(","));
         issue(name, "san=" + names + ",uri:" + TlsFiles.nodeName(cluster), NOW, validity);
+    }
+
+    /**
+     * The names in a certificate for nodes.
+     *
+     * @param cluster the name of their cluster
+     * @param hosts the names and addresses under which clients connect to them
+     */
+    public record NodeNames(String cluster, List<String> hosts) {}
+
+    /**
+     * Reads the names in a certificate that {@link #issueForNodes} has written.
+     *
+     * @throws IOException if it can't be read, or is not for nodes
+     */
+    public NodeNames namesIn(String name) throws IOException {
+        Path file = folder.resolve(name + ".pem");
+        Collection<List<?>> names;
+        try (InputStream in = Files.newInputStream(file)) {
+            Certificate certificate = CertificateFactory.getInstance("X.509").generateCertificate(in);
+            names = ((X509Certificate) certificate).getSubjectAlternativeNames();
+        } catch (GeneralSecurityException e) {
+            throw new IOException(file + " can't be read: " + e.getMessage(), e);
+        }
+        List<String> all = names == null ? List.of() : names.stream().map(each -> String.valueOf(each.get(1))).toList();
+        String prefix = TlsFiles.nodeName("");
+        String uri = all.stream()
+                .filter(each -> each.startsWith(prefix))
+                .findFirst()
+                .orElseThrow(() -> new IOException(file + " is not a certificate for nodes; delete it to get a new one"));
+        return new NodeNames(uri.substring(prefix.length()), all.stream().filter(each -> !each.equals(uri)).toList());
     }
 
     /**
