@@ -234,7 +234,7 @@ public final class WhatnotNode implements AutoCloseable {
     /** The files for TLS that a configuration names; null if it names none. */
     static @Nullable TlsFiles tlsFiles(NodeConfig config) throws IOException {
         NodeConfig.Tls tls = config.tls();
-        return tls == null ? null : new TlsFiles(tls.certificate(), tls.key(), tls.authorities());
+        return tls == null ? null : TlsFiles.ofNode(tls.certificate(), tls.key(), tls.authorities(), config.cluster());
     }
 
     /** How the connections of a node with that configuration are secured. */

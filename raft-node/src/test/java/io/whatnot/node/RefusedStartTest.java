@@ -169,4 +169,19 @@ final class RefusedStartTest {
         assertThatNoThreadIsLeft();
         assertThat(folder.resolve("audit.0.lck")).doesNotExist();
     }
+
+    @Test
+    void aNodeDoesNotStartWithTheCertificateOfAnotherCluster() throws Exception {
+        TrialAuthority authority = TrialAuthority.in(folder);
+        authority.issueForNodes("node", "another", List.of("127.0.0.1"), Duration.ofDays(1));
+        settings.put("tls.certificate", folder.resolve("node.pem").toString());
+        settings.put("tls.key", folder.resolve("node.key").toString());
+        settings.put("tls.authorities", authority.certificate().toString());
+
+        assertThatThrownBy(this::start)
+                .isInstanceOf(IOException.class)
+                .hasMessageContainingAll("node.pem", "urn:whatnot:node:shop", "urn:whatnot:node:another");
+
+        assertThatNoThreadIsLeft();
+    }
 }

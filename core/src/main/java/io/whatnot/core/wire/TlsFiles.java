@@ -50,6 +50,8 @@ public final class TlsFiles implements AutoCloseable {
     private final @Nullable Path authorities;
     private final @Nullable AdvancedTlsX509KeyManager own;
     private final ScheduledExecutorService checks;
+    /** The cluster that the certificate of this process must name; null for a client. */
+    private final @Nullable String ownCluster;
 
     /**
      * Reads the files.
@@ -60,16 +62,17 @@ public final class TlsFiles implements AutoCloseable {
      * @throws IOException if a file is missing or is no such PEM file; the message names the file
      */
     public TlsFiles(@Nullable Path certificate, @Nullable Path key, @Nullable Path authorities) throws IOException {
+        this(certificate, key, authorities, null, checkingThread());
+    }
+
+    TlsFiles(@Nullable Path certificate, @Nullable Path key, @Nullable Path authorities, @Nullable String ownCluster, ScheduledExecutorService checks) throws IOException {
         if ((certificate == null) != (key == null)) {
             throw new IllegalArgumentException(
                     "a certificate needs its key, and a key its certificate; name both files");
         }
         this.authorities = authorities;
-        this.checks = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread thread = new Thread(task, "whatnot-certificates");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.checks = checks;
+        this.ownCluster = ownCluster;
         try {
             own = certificate == null || key == null ? null : identity(certificate.toFile(), key.toFile());
             trust(Verification.CERTIFICATE_ONLY_VERIFICATION, null); // fail early if the file is invalid
@@ -77,6 +80,23 @@ public final class TlsFiles implements AutoCloseable {
             close();
             throw e;
         }
+    }
+
+    /**
+     * Reads the files of a node. It never uses a certificate without the name of its cluster, because other nodes refuse that.
+     *
+     * @throws IOException if a file is missing or invalid, or the certificate is not for a node of the cluster
+     */
+    public static TlsFiles ofNode(Path certificate, Path key, Path authorities, String cluster) throws IOException {
+        return new TlsFiles(certificate, key, authorities, cluster, checkingThread());
+    }
+
+    private static ScheduledExecutorService checkingThread() {
+        return Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread thread = new Thread(task, "whatnot-certificates");
+            thread.setDaemon(true);
+            return thread;
+        });
     }
 
     /** Server credentials for client connections. A client certificate is either optional or required. */
@@ -156,7 +176,7 @@ public final class TlsFiles implements AutoCloseable {
         return manager;
     }
 
-    private static void update(AdvancedTlsX509KeyManager manager, File certificate, File key)
+    private void update(AdvancedTlsX509KeyManager manager, File certificate, File key)
             throws IOException, GeneralSecurityException {
         try (InputStream certificates = Files.newInputStream(certificate.toPath());
                 InputStream keys = Files.newInputStream(key.toPath())) {
@@ -166,6 +186,11 @@ public final class TlsFiles implements AutoCloseable {
                 throw new CertificateException("there is no certificate");
             }
             requireMatch(chain[0].getPublicKey(), own);
+            if (ownCluster != null && !isNode(chain[0], ownCluster)) {
+                throw new IOException(certificate + " is not a certificate for a node of cluster \"" + ownCluster
+                        + "\": use one with the URI " + nodeName(ownCluster)
+                        + " among its subject alternative names; it has " + NodesOnly.names(chain[0]));
+            }
             manager.updateIdentityCredentials(chain, own);
         }
     }
