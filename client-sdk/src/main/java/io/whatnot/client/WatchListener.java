@@ -41,6 +41,9 @@ public interface WatchListener {
      */
     default void progress(Revision upTo) {}
 
-    /** The watch has ended although it was not closed, for example because its namespace was dropped. There are no more calls. */
+    /**
+     * The watch has ended although it was not closed, for example because its namespace was dropped or its permission was revoked.
+     * There are no more calls. The SDK also logs a warning.
+     */
     default void ended(WhatnotException why) {}
 }

@@ -223,6 +223,9 @@ final class ClientSubscription implements WatchSubscription {
 
     void end(WhatnotException why, DeferredActions deferred) {
         deferred.add(() -> executor.execute(() -> {
+            if (!closed) { // a lambda does not implement ended(), so this may be the only sign
+                log.warn("the watch of {} in {} has ended: {}", spec.path(), spec.namespace(), why.getMessage());
+            }
             started.completeExceptionally(why);
             tell(() -> listener.ended(why));
             closed = true;
