@@ -26,13 +26,13 @@ public final class SuppliedTokens implements Tokens {
         return CompletableFuture.supplyAsync(
                 () -> {
                     String token = credentials.tokens().get();
-                    if (token == null || !token.matches("[\\x21-\\x7e]+")) {
+                    if (token == null || !token.strip().matches("[\\x21-\\x7e]+")) {
                         throw new IllegalStateException(
                                 token == null
                                         ? "the supplier returned null"
                                         : "the supplier returned an invalid token");
                     }
-                    return token;
+                    return token.strip();
                 },
                 executor);
     }
