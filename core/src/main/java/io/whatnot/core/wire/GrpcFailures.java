@@ -19,8 +19,8 @@ final class GrpcFailures {
             "io exception|http/?2|goaway|rst_stream|channel|network closed|end of stream|keepalive",
             Pattern.CASE_INSENSITIVE);
 
-    /** gRPC's description of a connection that closed before HTTP/2 started. */
-    private static final String AT_ONCE = "Network closed for unknown reason";
+    /** gRPC's description of a connection that just closed: the node died, or its TLS port got plain text. */
+    private static final String CLOSED = "Network closed for unknown reason";
 
     /** A TLS port's reply to plain text, as the HTTP/2 library reports it: record type 21, version 3. */
     private static final Pattern TLS_ALERT = Pattern.compile("first 5 bytes: 1503");
@@ -63,8 +63,8 @@ final class GrpcFailures {
             }
         }
         String description = status.getDescription();
-        if (AT_ONCE.equals(description)) {
-            return "it closed the connection at once: if it uses TLS, connect with TLS";
+        if (CLOSED.equals(description)) {
+            return "it closed the connection: it may have stopped, or it uses TLS and this client does not";
         }
         if (description == null || BROKEN.matcher(description).find()) {
             return "the connection broke";
