@@ -118,6 +118,28 @@ final class ClusterScriptTest {
         assertThat(processGroup(pids().get(0))).isEqualTo(pids().get(0));
     }
 
+    @Test
+    void aSecureClusterAcceptsACertificateThatIsCreatedAsDocumented() throws Exception {
+        assertThat(Path.of("..", "..", "docs", "security.md")).content().contains("scripts/certs --folder target/cluster/certs worker");
+        Path certs = folder.resolve("local").resolve("certs");
+        assertThat(cluster("up", "1", "--secure").code).isEqualTo(DONE);
+        assertThat(whatnot("role", "allow", "indexer", "read", "/work").code).isEqualTo(DONE);
+        assertThat(whatnot("grant", "worker", "indexer").code).isEqualTo(DONE);
+
+        assertThat(run(Map.of(), "certs", "--folder", certs.toString(), "worker").code).isEqualTo(DONE);
+
+        Ran worker = whatnot("--tls-cert", certs + "/worker.pem", "--tls-key", certs + "/worker.key", "whoami");
+        assertThat(worker.out).startsWith("worker, with role indexer");
+    }
+
+    @Test
+    void theConfigurationAndTheHelpSayThatEditsAreOverwritten() throws Exception {
+        assertThat(cluster("up", "1").code).isEqualTo(DONE);
+
+        assertThat(Files.readAllLines(folder.resolve("local/n1/node.yaml")).get(0)).contains("overwrites", "WHATNOT_*");
+        assertThat(cluster("--help").out).contains("overwrites its node.yaml", "WHATNOT_*");
+    }
+
     private static String processGroup(String pid) throws IOException {
         String stat = Files.readString(Path.of("/proc", pid, "stat"));
         return stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[2];
