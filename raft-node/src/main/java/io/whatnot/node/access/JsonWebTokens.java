@@ -1,10 +1,12 @@
 package io.whatnot.node.access;
 
 import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
 import com.nimbusds.jose.proc.BadJOSEException;
+import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
 import com.nimbusds.jose.proc.JWSVerificationKeySelector;
 import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jwt.JWTClaimsSet;
@@ -94,6 +96,9 @@ public final class JsonWebTokens {
                 audience, new JWTClaimsSet.Builder().issuer(issuer).build(), Set.of("sub", "exp"));
         claims.setMaxClockSkew(CLOCKS_DIFFER_SECONDS);
         DefaultJWTProcessor<SecurityContext> made = new DefaultJWTProcessor<>();
+        // Access tokens have their own type (RFC 9068); null stands for a token without a type.
+        made.setJWSTypeVerifier(new DefaultJOSEObjectTypeVerifier<>(
+                JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), new JOSEObjectType("application/at+jwt"), null));
         made.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, new ImmutableJWKSet<>(keys)));
         made.setJWTClaimsSetVerifier(claims);
         return made;
@@ -110,6 +115,11 @@ public final class JsonWebTokens {
             claims = processor.process(token, null);
         } catch (ParseException | BadJOSEException | JOSEException e) {
             throw new TokenException("the token is invalid: " + e.getMessage());
+        } catch (RuntimeException e) { // the library throws these for null in unexpected places
+            throw new TokenException("the token is invalid: its header or its claims are malformed");
+        }
+        if (claims.getSubject() == null || claims.getSubject().isEmpty() || claims.getExpirationTime() == null) {
+            throw new TokenException("the token is invalid: the claims sub and exp must have values");
         }
         long left = claims.getExpirationTime().toInstant().toEpochMilli()
                 + TimeUnit.SECONDS.toMillis(CLOCKS_DIFFER_SECONDS)

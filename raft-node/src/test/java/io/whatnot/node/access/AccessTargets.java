@@ -7,6 +7,7 @@ import com.nimbusds.jose.crypto.RSASSASigner;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
+import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.grpc.util.CertificateUtils;
@@ -48,15 +49,29 @@ public final class AccessTargets {
 
     // ---- tokens
 
-    private static final class WebTokens {
+    static final class WebTokens {
         static final WebTokens ALL = make();
 
         final JsonWebTokens tokens;
         final String good;
+        private final RSAKey key;
 
-        private WebTokens(JsonWebTokens tokens, String good) {
+        private WebTokens(JsonWebTokens tokens, String good, RSAKey key) {
             this.tokens = tokens;
             this.good = good;
+            this.key = key;
+        }
+
+        /** A token with the issuer's signature, whatever its header and claims are. */
+        String signed(String header, String claims) {
+            String content = Base64URL.encode(header) + "." + Base64URL.encode(claims);
+            try {
+                return content + "."
+                        + new RSASSASigner(key)
+                                .sign(new JWSHeader(JWSAlgorithm.RS256), content.getBytes(StandardCharsets.UTF_8));
+            } catch (JOSEException e) {
+                throw new IllegalStateException(e);
+            }
         }
 
         private static WebTokens make() {
@@ -75,23 +90,40 @@ public final class AccessTargets {
                 token.sign(new RSASSASigner(key));
                 JsonWebTokens tokens = new JsonWebTokens(file, "issuer", "whatnot", InstantSource.fixed(NOW));
                 Files.delete(file);
-                return new WebTokens(tokens, token.serialize());
+                return new WebTokens(tokens, token.serialize(), key);
             } catch (JOSEException | IOException e) {
                 throw new IllegalStateException(e);
             }
         }
     }
 
-    /** The bytes are a JSON Web Token; a star stands for the header, the claims and the signature of one that was good once. */
+    /**
+     * The bytes are a JSON Web Token; a star stands for the header, the claims and the signature of one that was good once.
+     * {@code HEADER|CLAIMS} is encoded and signed first, so that mutations reach the JSON and the checks of the claims.
+     */
     public static void webToken(byte[] input) {
         String[] good = WebTokens.ALL.good.split("\\.", -1);
         String text = new String(input, StandardCharsets.UTF_8);
+        String[] json = text.split("\\|", 2);
+        if (json.length == 2) {
+            signedWebToken(json[0], json[1]);
+            return;
+        }
         for (String part : good) {
             text = text.replaceFirst("\\*", part);
         }
         try {
             Identity identity = WebTokens.ALL.tokens.check(text);
             require(text.startsWith(good[0] + "." + good[1] + "."), "accepted: " + text + " as " + identity);
+        } catch (TokenException refused) {
+            require(!String.valueOf(refused.getMessage()).isBlank(), "refused without a word");
+        }
+    }
+
+    private static void signedWebToken(String header, String claims) {
+        try {
+            Identity identity = WebTokens.ALL.tokens.check(WebTokens.ALL.signed(header, claims));
+            require(!identity.user().isEmpty(), "accepted without a user: " + claims);
         } catch (TokenException refused) {
             require(!String.valueOf(refused.getMessage()).isBlank(), "refused without a word");
         }
