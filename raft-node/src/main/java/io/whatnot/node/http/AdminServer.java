@@ -5,6 +5,7 @@ import io.grpc.TlsServerCredentials;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -124,10 +125,16 @@ public final class AdminServer implements AutoCloseable {
                 .pipeline()
                 .addLast(new ReadTimeoutHandler(SILENT_SECONDS_MAX))
                 .addLast(new RequestDeadline())
-                .addLast(new HttpServerCodec())
-                .addLast(new HttpObjectAggregator(BODY_BYTES_MAX))
+                .addLast(decoders())
                 .addLast(new FlowControlHandler()) // queues pipelined requests while reading is paused
                 .addLast(new Requests());
+    }
+
+    /** The handlers that turn the bytes of one connection into whole requests. */
+    static ChannelHandler[] decoders() {
+        return new ChannelHandler[] {
+            new HttpServerCodec(), new PipelineLimit(), new HttpObjectAggregator(BODY_BYTES_MAX)
+        };
     }
 
     /** The port that it listens at. */
