@@ -2,9 +2,11 @@ package io.whatnot.node.access;
 
 import io.whatnot.core.model.AuditRecord;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.logging.ErrorManager;
@@ -40,7 +42,14 @@ final class AuditFile implements AutoCloseable {
         if (folder != null) {
             Files.createDirectories(folder);
         }
-        files = new FileHandler(path.toString().replace("%", "%%") + ".%g", FILE_BYTES_MAX, FILES_MAX, true);
+        files = new FileHandler(path.toString().replace("%", "%%") + ".%g", FILE_BYTES_MAX, FILES_MAX, true) {
+            /** Called for the first file and after each rotation, before anything is written. */
+            @Override
+            protected synchronized void setOutputStream(OutputStream stream) {
+                keepToOwnUser(Path.of(path + ".0"));
+                super.setOutputStream(stream);
+            }
+        };
         files.setEncoding("UTF-8");
         files.setFormatter(new Lines());
         files.setErrorManager(new ErrorManager() {
@@ -49,6 +58,16 @@ final class AuditFile implements AutoCloseable {
                 LOG.error("the audit log {} can't be written: {}", path, String.valueOf(failure));
             }
         });
+    }
+
+    private static void keepToOwnUser(Path file) {
+        try {
+            if (Files.getFileStore(file).supportsFileAttributeView("posix")) {
+                Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+            }
+        } catch (IOException e) {
+            LOG.warn("the audit log {} can't be restricted to its owner: {}", file, e.toString());
+        }
     }
 
     /** Writes the records in one batch, because each publish costs a system call. */

@@ -1,0 +1,32 @@
+package io.whatnot.node.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whatnot.core.model.Actor;
+import io.whatnot.core.model.AuditRecord;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.InstantSource;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class AuditFileTest {
+    @Test
+    void onlyTheOwnerCanReadTheFilesEvenAfterARotation(@TempDir Path folder) throws Exception {
+        try (RandomAccessFile full =
+                new RandomAccessFile(folder.resolve("audit.0").toFile(), "rw")) {
+            full.setLength(64 << 20);
+        }
+        try (AuditFile file = new AuditFile(folder.resolve("audit"), InstantSource.system())) {
+            file.write(List.of(new AuditRecord(Actor.CLUSTER, 0, "Login", "", AuditRecord.DONE, "")));
+        }
+
+        for (String name : List.of("audit.0", "audit.1")) {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve(name))))
+                    .isEqualTo("rw-------");
+        }
+    }
+}
