@@ -80,6 +80,7 @@ public final class ClientServer implements AutoCloseable {
                 .maxConcurrentCallsPerConnection(STREAMS_MAX)
                 .maxConnectionIdle(limits.idleMillis, TimeUnit.MILLISECONDS)
                 .addStreamTracerFactory(new BrokenStreams(engine))
+                .addStreamTracerFactory(new LoginSize())
                 .intercept(new LoginCalls())
                 .intercept(new Callers(
                         new Authenticator(cluster, nodes, gatekeeper), gatekeeper)) // the last interceptor runs first

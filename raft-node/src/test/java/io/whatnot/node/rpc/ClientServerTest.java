@@ -1,6 +1,7 @@
 package io.whatnot.node.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -11,6 +12,7 @@ import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
@@ -565,5 +567,20 @@ final class ClientServerTest {
 
         assertThat(WhatnotGrpc.newBlockingStub(channel).status(request).getRole())
                 .isEqualTo("leader");
+    }
+
+    @Test
+    void aHugeLoginEndsBeforeItIsChecked() throws Exception {
+        V1.LoginRequest huge =
+                V1.LoginRequest.newBuilder().setUser("x".repeat(1 << 20)).build();
+        for (String compression : List.of("identity", "gzip")) {
+            assertThatThrownBy(() -> WhatnotGrpc.newBlockingStub(channel())
+                            .withCompression(compression)
+                            .login(huge))
+                    .isInstanceOf(StatusRuntimeException.class);
+        }
+
+        assertThat(count("logins_refused")).isZero();
+        assertServes();
     }
 }
