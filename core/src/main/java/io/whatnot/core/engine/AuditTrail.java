@@ -2,49 +2,84 @@ package io.whatnot.core.engine;
 
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.AuditRecord;
+import io.whatnot.core.model.Command;
 import io.whatnot.core.model.Entry;
+import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
-import io.whatnot.core.model.Request;
-import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.SessionCommand;
+import io.whatnot.core.model.User;
 import io.whatnot.core.state.Applied;
+import io.whatnot.core.state.access.Access;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records who did what: every change that this node applies, every request refused when applied, and every client
  * denied access to this node. Heartbeats and renewals are omitted. Values, passwords and secrets are never recorded.
  *
- * <p>Records are built and written outside the apply thread. Up to {@link #BATCHES_MAX} entries can be queued. Further
- * entries are dropped, and a record reports how many records are missing.
+ * <p>Records are cut to size, queued, and written outside the apply thread. The queue holds only text, because a
+ * command or its result can take megabytes. Records beyond {@link #BYTES_MAX} or the {@link AuditQuota} are dropped,
+ * and a record reports how many are missing.
  */
 public final class AuditTrail {
-    /** The maximum number of queued entries. */
-    static final int BATCHES_MAX = 10_000;
+    /** The most memory that queued records may take. */
+    static final int BYTES_MAX = 16 << 20;
+    /** The memory that a record takes without its text. */
+    private static final int RECORD_BYTES = 256;
+    /** The longest details of a successful action, in characters. A transaction names many paths. */
+    private static final int DETAILS_MAX = 64_000;
+    /** The longest details or message of a refusal, in characters. */
+    private static final int REFUSAL_MAX = 500;
 
+    private final AuditQuota quota = new AuditQuota();
     private final Consumer<List<AuditRecord>> records;
     private final Backlog backlog;
 
     /**
-     * @param executor builds the records; must run tasks sequentially
+     * @param executor writes the records; must run tasks sequentially
      * @param records receives all records of an entry in one call
      */
     public AuditTrail(Executor executor, Consumer<List<AuditRecord>> records) {
         this.records = records;
-        this.backlog = new Backlog(executor, BATCHES_MAX, missing -> records.accept(List.of(leftOut(missing))));
+        this.backlog = new Backlog(executor, BYTES_MAX, missing -> records.accept(List.of(leftOut(missing))));
     }
 
     /** Records a local event that is not in the log. Never blocks. */
     public void tell(AuditRecord record) {
-        backlog.add(1, () -> records.accept(List.of(record)));
+        queue(List.of(cut(record)));
     }
 
-    /** Records an applied entry. Never blocks; returns false if the queue is full and the entry is dropped. */
-    boolean applied(Entry entry, Applied applied) {
-        return applied.actors().isEmpty() || backlog.add(applied.actors().size(), () -> tell(entry, applied));
+    /** Records an applied entry. Never blocks; returns false if any of its records is dropped. */
+    boolean applied(Entry entry, Applied applied, Access access) {
+        List<AuditRecord> told = new ArrayList<>();
+        boolean isWhole = true;
+        // In the entry that enables access control, the requests before that have no actor.
+        int first = applied.results().size() - applied.actors().size();
+        for (int i = first; i < applied.results().size(); i++) {
+            Command command = entry.requests().get(i).command();
+            if (command instanceof SessionCommand.Heartbeat || command instanceof LeaseCommand.Renew) {
+                continue;
+            }
+            Actor actor = applied.actors().get(i - first);
+            Refused refused = applied.results().get(i) instanceof Refused why ? why : null;
+            if (isWithoutRight(actor, refused, access) && !quota.admits(applied.timeMillis())) {
+                leaveOut(1);
+                isWhole = false;
+                continue;
+            }
+            told.add(cut(new AuditRecord(
+                    actor,
+                    applied.revision(),
+                    command.getClass().getSimpleName(),
+                    command.toString(),
+                    refused == null ? AuditRecord.DONE : refused.code().name(),
+                    refused == null ? "" : refused.message())));
+        }
+        return (told.isEmpty() || queue(told)) && isWhole;
     }
 
     /** Counts dropped records, so that the trail reports how many are missing. */
@@ -62,26 +97,49 @@ public final class AuditTrail {
                 "");
     }
 
-    private void tell(Entry entry, Applied applied) {
-        List<AuditRecord> told = new ArrayList<>();
-        for (int i = 0; i < applied.results().size(); i++) {
-            Request request = entry.requests().get(i);
-            if (request.command() instanceof SessionCommand.Heartbeat
-                    || request.command() instanceof LeaseCommand.Renew) {
-                continue;
-            }
-            Result result = applied.results().get(i);
-            Refused refused = result instanceof Refused why ? why : null;
-            told.add(new AuditRecord(
-                    applied.actors().get(i),
-                    applied.revision(),
-                    request.command().getClass().getSimpleName(),
-                    request.command().toString(),
-                    refused == null ? AuditRecord.DONE : refused.code().name(),
-                    refused == null ? "" : refused.message()));
+    /** Whether the command was denied, or is one that needs no role and was refused or sent by a user without roles. */
+    private static boolean isWithoutRight(Actor actor, @Nullable Refused refused, Access access) {
+        if (refused != null) {
+            return refused.code() == ErrorCode.PERMISSION_DENIED
+                    || actor.role().isEmpty()
+                    || AuditQuota.hasNoRoles(access, actor.user());
         }
-        if (!told.isEmpty()) {
-            records.accept(told);
+        return actor.role().isEmpty() && !actor.user().isEmpty() && AuditQuota.hasNoRoles(access, actor.user());
+    }
+
+    private boolean queue(List<AuditRecord> batch) {
+        long bytes = batch.stream().mapToLong(AuditTrail::bytes).sum();
+        return backlog.add(batch.size(), bytes, () -> records.accept(batch));
+    }
+
+    private static long bytes(AuditRecord record) {
+        int characters = record.actor().name().length()
+                + record.actor().user().length()
+                + record.details().length()
+                + record.message().length();
+        return RECORD_BYTES + (long) Character.BYTES * characters;
+    }
+
+    private static AuditRecord cut(AuditRecord record) {
+        Actor actor = record.actor();
+        return new AuditRecord(
+                new Actor(
+                        cut(actor.name(), SessionCommand.NAME_MAX),
+                        actor.session(),
+                        cut(actor.user(), User.NAME_MAX),
+                        actor.role()),
+                record.revision(),
+                record.action(),
+                cut(record.details(), record.outcome().equals(AuditRecord.DONE) ? DETAILS_MAX : REFUSAL_MAX),
+                record.outcome(),
+                cut(record.message(), REFUSAL_MAX));
+    }
+
+    private static String cut(String text, int lengthMax) {
+        if (text.length() <= lengthMax) {
+            return text;
         }
+        int end = Character.isHighSurrogate(text.charAt(lengthMax - 1)) ? lengthMax - 1 : lengthMax;
+        return text.substring(0, end) + "... (" + text.length() + " characters)";
     }
 }

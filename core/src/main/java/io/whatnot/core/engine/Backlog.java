@@ -1,7 +1,6 @@
 package io.whatnot.core.engine;
 
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
@@ -11,32 +10,32 @@ import java.util.function.LongConsumer;
  */
 final class Backlog {
     private final Executor executor;
-    private final int tasksMax;
+    private final long weightMax;
     private final LongConsumer missing;
-    private final AtomicInteger pending = new AtomicInteger();
+    private final AtomicLong pending = new AtomicLong();
     private final AtomicLong leftOut = new AtomicLong();
 
     /**
      * Creates an empty backlog.
      *
      * @param executor must run tasks sequentially
-     * @param tasksMax the maximum number of queued tasks
+     * @param weightMax the maximum total weight of the queued tasks
      * @param missing receives the number of dropped records before the next task runs
      */
-    Backlog(Executor executor, int tasksMax, LongConsumer missing) {
+    Backlog(Executor executor, long weightMax, LongConsumer missing) {
         this.executor = executor;
-        this.tasksMax = tasksMax;
+        this.weightMax = weightMax;
         this.missing = missing;
     }
 
     /** Queues a task that writes {@code things} records. Never blocks; if full, drops the task and returns false. */
-    boolean add(int things, Runnable task) {
-        if (pending.incrementAndGet() > tasksMax) {
-            pending.decrementAndGet();
+    boolean add(int things, long weight, Runnable task) {
+        if (pending.addAndGet(weight) > weightMax) {
+            pending.addAndGet(-weight);
             leaveOut(things);
             return false;
         }
-        executor.execute(() -> run(task));
+        executor.execute(() -> run(weight, task));
         return true;
     }
 
@@ -45,7 +44,7 @@ final class Backlog {
         leftOut.addAndGet(things);
     }
 
-    private void run(Runnable task) {
+    private void run(long weight, Runnable task) {
         try {
             long count = leftOut.getAndSet(0);
             if (count > 0) {
@@ -53,7 +52,7 @@ final class Backlog {
             }
             task.run();
         } finally {
-            pending.decrementAndGet();
+            pending.addAndGet(-weight);
         }
     }
 }

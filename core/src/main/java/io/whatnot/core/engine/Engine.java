@@ -361,7 +361,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                     index,
                     applied,
                     () -> {
-                        if (!trail.applied(decoded, applied)) {
+                        if (!trail.applied(decoded, applied, state.access())) {
                             counters.count(Counter.AUDIT_LEFT_OUT);
                         }
                     },

@@ -47,7 +47,7 @@ public final class QueueLog {
 
     /** Logs an applied entry. Never blocks; returns false if the backlog is full and the entry is dropped. */
     boolean applied(long index, Entry entry, Applied applied) {
-        return !isAboutQueues(entry, applied) || backlog.add(1, () -> tell(index, entry, applied));
+        return !isAboutQueues(entry, applied) || backlog.add(1, 1, () -> tell(index, entry, applied));
     }
 
     /** Counts an entry that could not be logged, so that the log reports it as missing. */

@@ -4,6 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.AuditRecord;
+import io.whatnot.core.model.Entry;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.Request;
+import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.SessionCommand;
+import io.whatnot.core.model.User;
+import io.whatnot.core.state.Applied;
+import io.whatnot.core.state.access.Access;
+import io.whatnot.core.state.map.Edit;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,6 +22,7 @@ import org.junit.jupiter.api.Test;
 class AuditTrailTest {
     private static final AuditRecord LOGIN =
             new AuditRecord(new Actor("", 0, "ann", ""), 0, "Login", "from 10.0.0.1", AuditRecord.DONE, "");
+    private static final Result DONE = new Result.Done(new Revision(1));
 
     private final ManualExecutor executor = new ManualExecutor();
     private final List<AuditRecord> records = new ArrayList<>();
@@ -19,18 +30,79 @@ class AuditTrailTest {
 
     @Test
     void whatIsMoreThanMayWaitIsLeftOutAndCountedWhereItIsMissing() {
-        for (int i = 0; i < AuditTrail.BATCHES_MAX + 3; i++) {
-            trail.tell(LOGIN);
+        AuditRecord large = new AuditRecord(LOGIN.actor(), 1, "Put", "x".repeat(50_000), AuditRecord.DONE, "");
+        for (int i = 0; i < 1_000; i++) {
+            trail.tell(large);
         }
-        assertThat(executor.pending()).isEqualTo(AuditTrail.BATCHES_MAX);
+        int queued = executor.pending();
+        assertThat(queued * 50_000).isBetween(1, AuditTrail.BYTES_MAX);
         executor.runAll();
-        trail.tell(LOGIN);
+        trail.tell(large);
         executor.runAll();
 
-        assertThat(records).hasSize(AuditTrail.BATCHES_MAX + 2);
+        assertThat(records).hasSize(queued + 2);
+        assertLeftOut(1_000 - queued);
+    }
+
+    @Test
+    void everyTextThatAClientChoosesIsCut() {
+        String huge = "x".repeat(100_000);
+        trail.tell(new AuditRecord(new Actor(huge, 1, huge, ""), 0, "Login", huge, "UNAUTHENTICATED", huge));
+        apply(0, LOGIN.actor(), new Result.Refused(ErrorCode.PERMISSION_DENIED, huge));
+
+        assertThat(records)
+                .hasSize(2)
+                .allSatisfy(record -> assertThat(record.toString().length()).isLessThan(2_000));
+    }
+
+    @Test
+    void deniedCommandsBeyondTheQuotaOfAMinuteAreOnlyCounted() {
+        Actor ann = new Actor("", 1, "ann", "worker");
+        Result denied = new Result.Refused(ErrorCode.PERMISSION_DENIED, "no");
+        for (int i = 0; i < AuditQuota.RECORDS_A_MINUTE + 7; i++) {
+            apply(0, ann, denied);
+        }
+        assertThat(records).hasSize(AuditQuota.RECORDS_A_MINUTE);
+
+        assertThat(apply(0, ann, DONE)).isTrue();
+        assertThat(apply(60_000, ann, denied)).isTrue();
+        assertLeftOut(7);
+    }
+
+    @Test
+    void aUserWithoutRolesCannotFloodTheLogWithSessions() {
+        for (int i = 0; i < AuditQuota.RECORDS_A_MINUTE + 7; i++) {
+            apply(0, new Actor("", 1, "eve", ""), DONE);
+        }
+
+        assertThat(records).hasSize(AuditQuota.RECORDS_A_MINUTE);
+    }
+
+    private boolean apply(long timeMillis, Actor actor, Result result) {
+        Access access = new Access(new Edit());
+        access.putUser(new User("ann", List.of("worker"), null), 1);
+        access.putUser(new User("eve", List.of(), null), 1);
+        Entry entry = new Entry(timeMillis, List.of(new Request(1, 1, 1, List.of(), "", new SessionCommand.Close())));
+        Applied applied = new Applied(
+                timeMillis,
+                1,
+                List.of(result),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(actor),
+                List.of(),
+                List.of());
+        boolean isWhole = trail.applied(entry, applied, access);
+        executor.runAll();
+        return isWhole;
+    }
+
+    private void assertLeftOut(int count) {
         assertThat(records)
                 .filteredOn(record -> record.action().equals("LeftOut"))
                 .singleElement()
-                .satisfies(record -> assertThat(record.details()).startsWith("3 records are missing here"));
+                .satisfies(record -> assertThat(record.details()).startsWith(count + " records are missing here"));
     }
 }

@@ -67,6 +67,13 @@ public final class Authenticator {
         }
     }
 
+    /** Rejects a caller that is neither a node nor a user of the cluster. Needs no leader. */
+    public void requireAccount(Peer peer) throws TokenException {
+        if (!peer.isNode()) {
+            gatekeeper.requireAccount(peer.user());
+        }
+    }
+
     private static @Nullable X509Certificate certificate(@Nullable SSLSession session) {
         try {
             return session != null && session.getPeerCertificates()[0] instanceof X509Certificate certificate

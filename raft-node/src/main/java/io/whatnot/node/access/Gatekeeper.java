@@ -1,11 +1,13 @@
 package io.whatnot.node.access;
 
+import io.whatnot.core.engine.AuditQuota;
 import io.whatnot.core.engine.AuditTrail;
 import io.whatnot.core.engine.Engine;
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.access.Access;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -13,16 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Verifies tokens, issues tokens for passwords, and reports refused callers to the counters and the audit trail. */
 public final class Gatekeeper {
-    private static final int REFUSALS_A_MINUTE = 300;
-
     private final Engine engine;
     private final boolean isRequired;
     private final @Nullable JsonWebTokens jsonWebTokens;
     private final @Nullable AuditTrail audit;
     private final Passwords passwords;
     private final InstantSource clock = InstantSource.system();
-    private long refusalsMinute;
-    private int refusals;
+    private final AuditQuota quota = new AuditQuota();
 
     /**
      * @param isRequired whether this node's settings ask for access control
@@ -40,7 +39,7 @@ public final class Gatekeeper {
         this.isRequired = isRequired;
         this.jsonWebTokens = jsonWebTokens;
         this.audit = audit;
-        this.passwords = new Passwords(engine::state, logins, System::nanoTime, clock);
+        this.passwords = new Passwords(() -> engine.state().access(), logins, System::nanoTime, clock);
     }
 
     /** Whether callers must authenticate: true if this node's settings or the cluster enable access control. */
@@ -75,6 +74,15 @@ public final class Gatekeeper {
                 "this cluster needs credentials: configure a certificate, a token, or a name and a password for the client");
     }
 
+    /** Rejects a user without an account. A node that has no users yet can't tell, and must still be monitored. */
+    void requireAccount(String user) throws TokenException {
+        Access access = engine.state().access();
+        if (access.isOn() && access.account(user) == null) {
+            throw new TokenException("this cluster does not know the user " + user
+                    + "; an administrator can give it a role: whatnot grant " + user + " ROLE");
+        }
+    }
+
     /** Counts and audits a refused call. */
     public void refused(String address, TokenException why) {
         engine.callRefused();
@@ -95,18 +103,10 @@ public final class Gatekeeper {
         });
     }
 
-    /** Limits audited refusals per minute, so that they can't push other records out of the audit log. */
-    private synchronized boolean isAmongTheFirst() {
-        long minute = clock.millis() / 60_000;
-        if (minute != refusalsMinute) {
-            refusalsMinute = minute;
-            refusals = 0;
-        }
-        return ++refusals <= REFUSALS_A_MINUTE;
-    }
-
     private void tell(Actor actor, String action, String details, @Nullable String refusal) {
-        if (audit != null && refusal != null && !isAmongTheFirst()) {
+        boolean isWithoutRight =
+                refusal != null || AuditQuota.hasNoRoles(engine.state().access(), actor.user());
+        if (audit != null && isWithoutRight && !quota.admits(clock.millis())) {
             audit.leaveOut(1);
         } else if (audit != null) {
             audit.tell(new AuditRecord(

@@ -2,14 +2,17 @@ package io.whatnot.node.access;
 
 import io.whatnot.core.model.PasswordHash;
 import io.whatnot.core.model.User;
-import io.whatnot.core.state.State;
+import io.whatnot.core.state.access.Access;
 import io.whatnot.core.state.access.Access.Account;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -34,11 +37,14 @@ public final class Passwords {
     private static final int WAITING_MAX_PER_ADDRESS = 3;
     private static final int REMEMBERED_MAX = 10_000;
     private static final long PAUSE_MILLIS_MAX = 60_000;
+    /** Failures are forgotten this long after their pause has ended. */
+    private static final long FORGET_NANOS = TimeUnit.MINUTES.toNanos(15);
 
     /** A dummy hash for unknown users, so that their check takes as long as a real one. */
     private static final PasswordHash NOBODYS = PasswordHash.of("nobody".toCharArray());
 
     private static final Outcome WRONG = new Outcome.Wrong("wrong user name or password");
+    private static final Outcome BUSY = new Outcome.NotNow("too many logins at the same time; try again in a second");
 
     /** The result of a login. */
     public sealed interface Outcome {
@@ -71,13 +77,15 @@ public final class Passwords {
         long notBeforeNanos;
     }
 
-    private final Supplier<State> state;
+    private final Supplier<Access> access;
     private final Executor executor;
     private final LongSupplier nanoTime;
     private final InstantSource clock;
     private final byte[] processKey = new byte[32];
     private int waiting;
-    private final Map<String, Integer> waitingByAddress = new LinkedHashMap<>();
+    /** The users whose logins wait to be checked, for each address. */
+    private final Map<String, List<String>> waitingByAddress = new LinkedHashMap<>();
+
     private final Map<Attempt, Failures> failures = bounded();
     /**
      * A keyed hash of each user's last correct password. Cached because many processes of one service log in together
@@ -86,14 +94,14 @@ public final class Passwords {
     private final Map<String, byte[]> known = bounded();
 
     /**
-     * @param state the newest state of this node
+     * @param access the newest users of this node
      * @param executor runs the password checks, one at a time
      * @param nanoTime a monotonic clock
      * @param clock the wall clock, for the expiry time of tokens
      */
-    public Passwords(Supplier<State> state, Executor executor, LongSupplier nanoTime, InstantSource clock) {
+    public Passwords(Supplier<Access> access, Executor executor, LongSupplier nanoTime, InstantSource clock) {
         this.clock = clock;
-        this.state = state;
+        this.access = access;
         this.executor = executor;
         this.nanoTime = nanoTime;
         new SecureRandom().nextBytes(processKey);
@@ -116,15 +124,10 @@ public final class Passwords {
             outcome.accept(WRONG);
             return;
         }
-        Outcome known = ofKnownPassword(user, password);
-        if (known != null) {
-            outcome.accept(known);
-            return;
-        }
         Attempt attempt = new Attempt(address, user);
-        String refusal = enter(attempt);
-        if (refusal != null) {
-            outcome.accept(new Outcome.NotNow(refusal));
+        Outcome atOnce = enter(attempt, password);
+        if (atOnce != null) {
+            outcome.accept(atOnce);
             return;
         }
         executor.execute(() -> {
@@ -143,51 +146,78 @@ public final class Passwords {
      * Returns a token if the password is cached and still valid, else null. This is cheap, so these logins do not queue
      * behind password guessers.
      */
-    private @Nullable Outcome ofKnownPassword(String user, String password) {
-        State now = state.get();
-        Account account = now.access().isOn() ? now.access().account(user) : null;
+    private synchronized @Nullable Outcome ofKnownPassword(String user, String password) {
+        Access now = access.get();
+        Account account = now.isOn() ? now.account(user) : null;
         PasswordHash hash = account == null ? null : account.user().password();
-        byte[] before;
-        synchronized (this) {
-            before = known.get(user);
-        }
+        byte[] before = known.get(user);
         return account != null && hash != null && before != null && MessageDigest.isEqual(before, keyed(hash, password))
                 ? token(now, account)
                 : null;
     }
 
-    private Outcome token(State now, Account account) {
-        return new Outcome.Token(
-                ClusterTokens.issue(now.access(), account, clock.millis()), ClusterTokens.VALID_MILLIS);
+    private Outcome token(Access now, Account account) {
+        return new Outcome.Token(ClusterTokens.issue(now, account, clock.millis()), ClusterTokens.VALID_MILLIS);
     }
 
-    private synchronized @Nullable String enter(Attempt attempt) {
-        Failures before = failures.get(attempt);
-        long pause = before == null ? 0 : before.notBeforeNanos - nanoTime.getAsLong();
-        if (before != null && pause > 0) {
-            return "this user had " + before.count + " failed logins from this address; try again in "
-                    + (TimeUnit.NANOSECONDS.toSeconds(pause) + 1) + " s";
+    /**
+     * Returns the outcome, or null after taking a place in the queue. A look at the cache tests a guess, so it comes after
+     * the limits of the address and under the same lock, and a miss is always queued or counted.
+     */
+    private synchronized @Nullable Outcome enter(Attempt attempt, String password) {
+        Outcome refusal = throttle(attempt);
+        if (refusal != null) {
+            return refusal;
         }
-        int ofAddress = waitingByAddress.getOrDefault(attempt.address, 0);
-        if (waiting >= WAITING_MAX || ofAddress >= WAITING_MAX_PER_ADDRESS) {
-            return "too many logins at the same time; try again in a second";
+        Outcome token = ofKnownPassword(attempt.user, password);
+        if (token != null) {
+            return token; // failures stay, or each login would give a guesser at the same address new attempts
+        }
+        if (waiting >= WAITING_MAX) {
+            if (known.containsKey(attempt.user)) {
+                failed(attempt);
+            }
+            return BUSY;
         }
         waiting++;
-        waitingByAddress.put(attempt.address, ofAddress + 1);
+        waitingByAddress
+                .computeIfAbsent(attempt.address, first -> new ArrayList<>())
+                .add(attempt.user);
         return null;
+    }
+
+    /** Returns a refusal if the address must wait, else null. A queued login counts as if it will fail. */
+    private synchronized @Nullable Outcome throttle(Attempt attempt) {
+        long now = nanoTime.getAsLong();
+        Failures before =
+                failures.computeIfPresent(attempt, (same, old) -> now - old.notBeforeNanos > FORGET_NANOS ? null : old);
+        int failed = before == null ? 0 : before.count;
+        long pause = before == null ? 0 : before.notBeforeNanos - now;
+        if (pause > 0) {
+            return new Outcome.NotNow("this user had " + failed + " failed logins from this address; try again in "
+                    + (TimeUnit.NANOSECONDS.toSeconds(pause) + 1) + " s");
+        }
+        List<String> queued = waitingByAddress.getOrDefault(attempt.address, List.of());
+        int attemptsLeft = Math.max(1, FREE_FAILURES - failed);
+        return queued.size() >= WAITING_MAX_PER_ADDRESS || Collections.frequency(queued, attempt.user) >= attemptsLeft
+                ? BUSY
+                : null;
     }
 
     private synchronized void leave(Attempt attempt) {
         waiting--;
-        waitingByAddress.computeIfPresent(attempt.address, (address, count) -> count == 1 ? null : count - 1);
+        waitingByAddress.computeIfPresent(attempt.address, (address, users) -> {
+            users.remove(attempt.user);
+            return users.isEmpty() ? null : users;
+        });
     }
 
     private Outcome check(Attempt attempt, String password) {
-        State now = state.get();
-        if (!now.access().isOn()) {
+        Access now = access.get();
+        if (!now.isOn()) {
             return new Outcome.NotNow("access control is not enabled yet; try again");
         }
-        Account account = now.access().account(attempt.user);
+        Account account = now.account(attempt.user);
         PasswordHash hash = account == null ? null : account.user().password();
         boolean right = isRight(attempt.user, hash, password);
         if (account == null || !right) {

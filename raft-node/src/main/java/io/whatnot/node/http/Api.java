@@ -46,7 +46,7 @@ final class Api {
 
     void addTo(Routes routes) {
         routes.login(PREFIX + "login", this::login);
-        routes.get(PREFIX + "nodes", (exchange, peer) -> nodes(exchange));
+        routes.status(PREFIX + "nodes", this::nodes);
         V1.Read.getDescriptor()
                 .getOneofs()
                 .get(0)

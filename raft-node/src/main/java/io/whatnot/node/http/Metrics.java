@@ -97,7 +97,7 @@ final class Metrics implements AutoCloseable {
             Map.entry("snapshots", "Snapshots that the node has written"),
             Map.entry("watches_compacted", "Watches that were too far behind for the node's event history"),
             Map.entry("queue_log_left_out", "Entries that the node could not write to the queue log in time"),
-            Map.entry("audit_left_out", "Changes that the node could not write to the audit log in time"),
+            Map.entry("audit_left_out", "Log entries with records that the node left out of the audit log"),
             Map.entry("logins_refused", "Refused logins"),
             Map.entry("calls_unauthenticated", "Calls without valid credentials"),
             Map.entry("observer_failures", "Internal errors that did not stop the node; please report them"));
@@ -122,9 +122,9 @@ final class Metrics implements AutoCloseable {
     }
 
     void addTo(Routes routes) {
-        routes.get(
+        routes.status(
                 "/metrics",
-                (exchange, peer) -> exchange.answer(
+                exchange -> exchange.answer(
                         HttpResponseStatus.OK,
                         "text/plain; version=0.0.4; charset=utf-8",
                         registry.scrape().getBytes(StandardCharsets.UTF_8)));

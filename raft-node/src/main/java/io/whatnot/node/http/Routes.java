@@ -36,7 +36,7 @@ import java.util.function.Consumer;
 final class Routes {
     /** Handles a request that has passed the access checks. */
     interface Answer {
-        void to(Exchange exchange, Peer peer);
+        void to(Exchange exchange, Peer peer) throws TokenException;
     }
 
     private record Route(HttpMethod method, boolean isOpen, Answer answer) {}
@@ -63,6 +63,14 @@ final class Routes {
     /** Adds a GET route that needs authentication if access control is enabled. */
     void get(String path, Answer answer) {
         routes.put(path, new Route(HttpMethod.GET, false, answer));
+    }
+
+    /** Adds a GET route that the engine does not check. With access control, it needs an account but no right. */
+    void status(String path, Consumer<Exchange> answer) {
+        get(path, (exchange, peer) -> {
+            authenticator.requireAccount(peer);
+            answer.accept(exchange);
+        });
     }
 
     /** Adds a POST route that needs authentication if access control is enabled. */

@@ -8,6 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.whatnot.core.protocol.v1.WhatnotGrpc;
 import io.whatnot.core.wire.Origin;
 import io.whatnot.core.wire.Peer;
 import io.whatnot.node.access.Authenticator;
@@ -62,6 +63,11 @@ final class Callers implements ServerInterceptor {
                     headers.get(AUTHORIZATION));
             if (!LoginCalls.isLogin(call)) {
                 authenticator.requireKnown(peer);
+            }
+            if (call.getMethodDescriptor()
+                    .getFullMethodName()
+                    .equals(WhatnotGrpc.getStatusMethod().getFullMethodName())) {
+                authenticator.requireAccount(peer); // the engine checks the other calls
             }
         } catch (TokenException e) {
             gatekeeper.refused(text(socket), e);

@@ -1,0 +1,114 @@
+package io.whatnot.node.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whatnot.core.model.PasswordHash;
+import io.whatnot.core.model.TokenKey;
+import io.whatnot.core.model.User;
+import io.whatnot.core.state.access.Access;
+import io.whatnot.core.state.map.Edit;
+import io.whatnot.node.access.Passwords.Outcome;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Guessing is slow even if the node has cached the right password. */
+final class PasswordsTest {
+    /** The hash of "right", with one round. */
+    private static final PasswordHash HASH =
+            new PasswordHash("pbkdf2-sha512:1:" + "A".repeat(22) + "==:2v8EuxtORlewsmScEZrIATVI5wlU7U29FK3WKzFLWCo=");
+
+    private final Access access = new Access(new Edit());
+    private final List<Runnable> checks = new ArrayList<>();
+    private long nanos;
+    private final Passwords passwords = new Passwords(() -> access, checks::add, () -> nanos, InstantSource.system());
+
+    @BeforeEach
+    void cacheThePassword() {
+        access.begin(new TokenKey("A".repeat(43) + "="));
+        access.putUser(new User("ada", List.of(), HASH), 1);
+        login("home", "right");
+        runChecks();
+    }
+
+    @Test
+    void noPasswordIsTestedDuringThePause() {
+        guess(Passwords.FREE_FAILURES);
+
+        assertMustWait("guesser");
+        assertGetsIn("home");
+        nanos += TimeUnit.SECONDS.toNanos(1);
+        assertGetsIn("guesser");
+    }
+
+    @Test
+    void noPasswordIsTestedWhileItsAddressHasTooManyLogins() {
+        for (int i = 0; i < 3; i++) {
+            passwords.login("guesser", "user" + i, "wrong", outcome -> {});
+        }
+
+        assertMustWait("guesser");
+    }
+
+    @Test
+    void onlyOneGuessIsTestedAfterAPause() {
+        guess(Passwords.FREE_FAILURES);
+        nanos += TimeUnit.SECONDS.toNanos(1);
+        login("guesser", "wrong");
+
+        assertMustWait("guesser");
+    }
+
+    @Test
+    void aFullQueueCountsGuessesAndLetsManyProcessesOfTheUserIn() {
+        for (int i = 0; i < 1_000; i++) {
+            login("address" + i, "wrong");
+        }
+        for (int i = 0; i < Passwords.FREE_FAILURES; i++) {
+            login("guesser", "wrong");
+        }
+
+        assertMustWait("guesser");
+        for (int i = 0; i < 100; i++) {
+            assertGetsIn("home");
+        }
+    }
+
+    @Test
+    void oldFailuresAreForgotten() {
+        guess(Passwords.FREE_FAILURES);
+        nanos += TimeUnit.MINUTES.toNanos(16);
+        guess(1);
+
+        assertGetsIn("guesser");
+    }
+
+    private void guess(int times) {
+        for (int i = 0; i < times; i++) {
+            login("guesser", "wrong");
+            runChecks();
+        }
+    }
+
+    private void runChecks() {
+        checks.forEach(Runnable::run);
+        checks.clear();
+    }
+
+    private List<Outcome> login(String address, String password) {
+        List<Outcome> outcomes = new ArrayList<>();
+        passwords.login(address, "ada", password, outcomes::add);
+        return outcomes;
+    }
+
+    private void assertGetsIn(String address) {
+        assertThat(login(address, "right")).singleElement().isInstanceOf(Outcome.Token.class);
+    }
+
+    private void assertMustWait(String address) {
+        assertThat(login(address, "right")).singleElement().isInstanceOf(Outcome.NotNow.class);
+    }
+}
