@@ -139,14 +139,16 @@ final class LoggerTest {
     @Test
     void aWatchThatEndsByAnErrorLogsAWarning() throws Exception {
         Log log = new Log();
-        try (NamespaceManager manager = NamespaceManager.builder().withLogger(log).local()) {
+        try (NamespaceManager manager =
+                NamespaceManager.builder().withLogger(log).local()) {
             Namespace shop = manager.namespace("shop");
             shop.put("/a", Value.of("1"));
             shop.watch("/a").start((at, events) -> {}).started().get(30, TimeUnit.SECONDS);
 
             manager.dropNamespace("shop");
 
-            await().atMost(30, TimeUnit.SECONDS).until(() -> log.from("ClientSubscription").isPresent());
+            await().atMost(30, TimeUnit.SECONDS)
+                    .until(() -> log.from("ClientSubscription").isPresent());
             Logged warning = log.from("ClientSubscription").orElseThrow();
             assertThat(warning.level).isEqualTo(System.Logger.Level.WARNING);
             assertThat(warning.message).contains("the watch of /a in shop has ended: ");

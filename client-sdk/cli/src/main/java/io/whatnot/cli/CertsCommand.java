@@ -25,12 +25,12 @@ import picocli.CommandLine.Spec;
                     + " all nodes (node.pem, node.key), and one for each client (NAME.pem, NAME.key). Needs a"
                     + " JDK, but no cluster.",
             "Run it again to add clients; this keeps the authority and the certificate of the nodes.",
-            "Keep the folder secret: everybody who has it can create"
-                    + " certificates that the cluster accepts."
+            "Keep the folder secret: everybody who has it can create" + " certificates that the cluster accepts."
         })
 final class CertsCommand implements Callable<Integer> {
     private static final String NODE = "node";
-    private static final NodeNames DEFAULTS = new NodeNames("whatnot", List.of("localhost", "127.0.0.1", "0:0:0:0:0:0:0:1"));
+    private static final NodeNames DEFAULTS =
+            new NodeNames("whatnot", List.of("localhost", "127.0.0.1", "0:0:0:0:0:0:0:1"));
 
     @Spec
     @SuppressWarnings("NullAway.Init")
@@ -73,12 +73,14 @@ final class CertsCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--days is " + days + ", but must be at least 1");
         }
         if (clients.stream().anyMatch(NODE::equalsIgnoreCase)) {
-            throw new IllegalArgumentException("a client can't be named \"node\": node.pem is the certificate of the nodes");
+            throw new IllegalArgumentException(
+                    "a client can't be named \"node\": node.pem is the certificate of the nodes");
         }
         PrintWriter out = spec.commandLine().getOut();
         TrialAuthority authority = TrialAuthority.in(folder);
         boolean issued = issueForNodes(authority);
-        out.println("Nodes:   " + folder.resolve("node.pem") + ", " + folder.resolve("node.key") + (issued ? "" : " (unchanged)"));
+        out.println("Nodes:   " + folder.resolve("node.pem") + ", " + folder.resolve("node.key")
+                + (issued ? "" : " (unchanged)"));
         for (String client : clients) {
             authority.issueForClient(client, Duration.ofDays(days));
             out.println("Client:  " + folder.resolve(client + ".pem") + ", " + folder.resolve(client + ".key"));
@@ -92,14 +94,16 @@ final class CertsCommand implements Callable<Integer> {
         Path file = folder.resolve("node.pem");
         boolean exists = Files.exists(file);
         NodeNames old = exists ? authority.namesIn(NODE) : DEFAULTS;
-        NodeNames wanted = new NodeNames(cluster == null ? old.cluster() : cluster, hosts == null ? old.hosts() : hosts);
+        NodeNames wanted =
+                new NodeNames(cluster == null ? old.cluster() : cluster, hosts == null ? old.hosts() : hosts);
         if (renew || !exists) {
             authority.issueForNodes(NODE, wanted.cluster(), wanted.hosts(), Duration.ofDays(days));
             return true;
         }
         if (!wanted.equals(old)) {
-            throw new IllegalArgumentException(file + " already exists, for cluster \"" + old.cluster() + "\" at "
-                    + String.join(", ", old.hosts()) + "; add --renew to replace it, or leave out --cluster and --host");
+            throw new IllegalArgumentException(
+                    file + " already exists, for cluster \"" + old.cluster() + "\" at " + String.join(", ", old.hosts())
+                            + "; add --renew to replace it, or leave out --cluster and --host");
         }
         return false;
     }

@@ -120,13 +120,16 @@ final class ClusterScriptTest {
 
     @Test
     void aSecureClusterAcceptsACertificateThatIsCreatedAsDocumented() throws Exception {
-        assertThat(Path.of("..", "..", "docs", "security.md")).content().contains("scripts/certs --folder target/cluster/certs worker");
+        assertThat(Path.of("..", "..", "docs", "security.md"))
+                .content()
+                .contains("scripts/certs --folder target/cluster/certs worker");
         Path certs = folder.resolve("local").resolve("certs");
         assertThat(cluster("up", "1", "--secure").code).isEqualTo(DONE);
         assertThat(whatnot("role", "allow", "indexer", "read", "/work").code).isEqualTo(DONE);
         assertThat(whatnot("grant", "worker", "indexer").code).isEqualTo(DONE);
 
-        assertThat(run(Map.of(), "certs", "--folder", certs.toString(), "worker").code).isEqualTo(DONE);
+        assertThat(run(Map.of(), "certs", "--folder", certs.toString(), "worker").code)
+                .isEqualTo(DONE);
 
         Ran worker = whatnot("--tls-cert", certs + "/worker.pem", "--tls-key", certs + "/worker.key", "whoami");
         assertThat(worker.out).startsWith("worker, with role indexer");
@@ -136,7 +139,8 @@ final class ClusterScriptTest {
     void theConfigurationAndTheHelpSayThatEditsAreOverwritten() throws Exception {
         assertThat(cluster("up", "1").code).isEqualTo(DONE);
 
-        assertThat(Files.readAllLines(folder.resolve("local/n1/node.yaml")).get(0)).contains("overwrites", "WHATNOT_*");
+        assertThat(Files.readAllLines(folder.resolve("local/n1/node.yaml")).get(0))
+                .contains("overwrites", "WHATNOT_*");
         assertThat(cluster("--help").out).contains("overwrites its node.yaml", "WHATNOT_*");
     }
 

@@ -6,6 +6,7 @@ import io.whatnot.core.model.Command;
 import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
+import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.model.User;
@@ -57,29 +58,43 @@ public final class AuditTrail {
     boolean applied(Entry entry, Applied applied, Access access) {
         List<AuditRecord> told = new ArrayList<>();
         boolean isWhole = true;
-        // In the entry that enables access control, the requests before that have no actor.
-        int first = applied.results().size() - applied.actors().size();
+        // In the entry that enables access control, the requests before that have no sender.
+        int first = applied.results().size() - applied.senders().size();
         for (int i = first; i < applied.results().size(); i++) {
             Command command = entry.requests().get(i).command();
             if (command instanceof SessionCommand.Heartbeat || command instanceof LeaseCommand.Renew) {
                 continue;
             }
-            Actor actor = applied.actors().get(i - first);
+            Applied.Sender sender = applied.senders().get(i - first);
             Refused refused = applied.results().get(i) instanceof Refused why ? why : null;
-            if (isWithoutRight(actor, refused, access) && !quota.admits(applied.timeMillis())) {
+            if (isWithoutRight(sender.actor(), refused, access) && !quota.admits(applied.timeMillis())) {
                 leaveOut(1);
                 isWhole = false;
                 continue;
             }
-            told.add(cut(new AuditRecord(
-                    actor,
-                    applied.revision(),
-                    command.getClass().getSimpleName(),
-                    command.toString(),
-                    refused == null ? AuditRecord.DONE : refused.code().name(),
-                    refused == null ? "" : refused.message())));
+            told.add(record(sender.actor(), sender.revision(), command, refused));
         }
         return (told.isEmpty() || queue(told)) && isWhole;
+    }
+
+    /** Records a command that the leader has answered without a log entry. Never blocks. */
+    public void answered(Actor actor, Command command, Result result, long timeMillis) {
+        Refused refused = result instanceof Refused why ? why : null;
+        if (refused == null || quota.admits(timeMillis)) {
+            queue(List.of(record(actor, 0, command, refused)));
+        } else {
+            leaveOut(1);
+        }
+    }
+
+    private static AuditRecord record(Actor actor, long revision, Command command, @Nullable Refused refused) {
+        return cut(new AuditRecord(
+                actor,
+                revision,
+                command.getClass().getSimpleName(),
+                command.toString(),
+                refused == null ? AuditRecord.DONE : refused.code().name(),
+                refused == null ? "" : refused.message()));
     }
 
     /** Counts dropped records, so that the trail reports how many are missing. */

@@ -146,7 +146,8 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 levelCoordinator,
                 accessGate,
                 log,
-                link);
+                link,
+                () -> auditTrail);
         this.controlHub =
                 new ControlHub(options.clusterName, machine, handler, reader, catchUp, counters, scheduler, unread);
         this.watchHub = new WatchHub(
@@ -366,7 +367,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                         }
                     },
                     () -> {
-                        trail.leaveOut(applied.actors().size());
+                        trail.leaveOut(applied.senders().size());
                         counters.count(Counter.AUDIT_LEFT_OUT);
                     });
         }

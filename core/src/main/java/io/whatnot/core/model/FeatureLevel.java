@@ -42,8 +42,14 @@ public final class FeatureLevel {
     /** Sessions can be opened even when the state is full, because a client needs a session to free space. */
     public static final int SESSIONS_WHEN_FULL = 10;
 
+    /**
+     * Changing a prefix pool needs the right on its subtree, and making a permanent element expire needs the delete
+     * right. Administrators have a reserve of sessions.
+     */
+    public static final int STRICTER_ACCESS = 11;
+
     /** The newest level that this version supports. */
-    public static final int NEWEST = SESSIONS_WHEN_FULL;
+    public static final int NEWEST = STRICTER_ACCESS;
 
     /** The names of the settings that {@link #RATE_LIMITS} adds. */
     public static final Set<String> RATE_SETTINGS = Set.of(

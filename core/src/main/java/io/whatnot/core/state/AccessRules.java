@@ -7,20 +7,26 @@ import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.LeaseCommand;
+import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.NamespaceCommand;
 import io.whatnot.core.model.PoolCommand;
 import io.whatnot.core.model.PruneCommand;
+import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Right;
 import io.whatnot.core.model.Scope;
+import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Transaction.Compare;
 import io.whatnot.core.state.access.Rights;
 import io.whatnot.core.state.access.Rights.Rule;
 import io.whatnot.core.state.lock.Lease;
+import io.whatnot.core.state.lock.Pools;
 import io.whatnot.core.state.lock.WaitingRequest;
 import io.whatnot.core.state.session.Session;
+import io.whatnot.core.state.tree.Element;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +84,52 @@ public final class AccessRules {
         return state.access.rights(session.actor().user()).isAdministrator() ? null : noAdministrator(session.actor());
     }
 
+    /**
+     * Checks a request before the leader records its ttl on disk; null if the user may get that ttl. The longest
+     * recorded ttl is the duration of the next recovery, so a denied request must not raise it.
+     */
+    public static @Nullable Refused refuseTtl(State state, Request request) {
+        if (!state.access.isOn()) {
+            return null;
+        }
+        Command command = request.command();
+        if (command instanceof SessionCommand.Open open) {
+            return refuseSession(state, open.user());
+        }
+        if (command instanceof SessionCommand.Reclaim reclaim) {
+            Refused refused = refuseSession(state, reclaim.user());
+            for (SessionCommand.Held held : reclaim.held()) {
+                refused = refused != null ? refused : refuseLease(state, reclaim.user(), held.lease());
+            }
+            return refused;
+        }
+        Session session = state.sessions.get(request.session());
+        if (session == null) {
+            return SessionRules.noSession(request.session());
+        }
+        if (command instanceof LeaseCommand.Renew renew) {
+            LeaseId id = new LeaseId(session.id(), renew.lease());
+            return state.locks.lease(id) == null ? LeaseCommands.refuseNotHeld(state, id) : null;
+        }
+        return command instanceof LeaseCommand.Acquire acquire
+                ? refuseLease(state, session.actor().user(), acquire)
+                : null;
+    }
+
+    private static @Nullable Refused refuseLease(State state, String user, LeaseCommand.Acquire lease) {
+        Rights rights = state.access.rights(user);
+        for (Target target : lease.targets()) {
+            Right right = target.isClaim() ? Right.CLAIM : Right.LOCK;
+            Rule deciding = rights.deciding(right, lease.namespace(), target.path());
+            boolean below = target.scope() == Scope.PREFIX;
+            Refused refused = refuse(rights, user, right, lease.namespace(), target.path(), below, deciding);
+            if (refused != null) {
+                return refused;
+            }
+        }
+        return null;
+    }
+
     private static Refused noAdministrator(Actor actor) {
         return new Refused(
                 ErrorCode.PERMISSION_DENIED,
@@ -118,6 +170,10 @@ public final class AccessRules {
             if (command instanceof LeaseCommand.Acquire acquire) {
                 return hold(acquire.namespace(), acquire.targets());
             }
+            if (command instanceof ElementCommand.Put put && makesPermanentElementExpire(put)) {
+                Refused refused = need(Right.WRITE, put.namespace(), put.path(), false);
+                return refused != null ? refused : need(Right.DELETE, put.namespace(), put.path(), false);
+            }
             if (command instanceof ElementCommand element) {
                 boolean deletes = element instanceof ElementCommand.Delete;
                 boolean below = element instanceof ElementCommand.Delete delete && delete.recursive();
@@ -147,6 +203,16 @@ public final class AccessRules {
             return null; // commands on the session and its leases need no right; a transaction is checked per operation
         }
 
+        private boolean makesPermanentElementExpire(ElementCommand.Put put) {
+            if (state.level() < FeatureLevel.STRICTER_ACCESS
+                    || (put.ttlMillis() == 0 && !put.ephemeral())
+                    || !state.elements.hasNamespace(put.namespace())) {
+                return false;
+            }
+            Element element = state.elements.get(put.namespace(), put.path());
+            return element != null && element.ttlMillis() == 0 && element.ephemeralSession() == 0;
+        }
+
         private @Nullable Refused hold(String namespace, List<Target> targets) {
             for (Target target : targets) {
                 Refused refused = need(
@@ -163,7 +229,9 @@ public final class AccessRules {
 
         private @Nullable Refused refusePool(PoolCommand pool) {
             boolean purges = pool instanceof PoolCommand.Create create && create.purge();
-            boolean below = pool instanceof PoolCommand.Create create && create.prefix();
+            Pools.Pool existing = state.locks.pools().at(new Pools.Place(pool.namespace(), pool.path()));
+            boolean below = (pool instanceof PoolCommand.Create create && create.prefix())
+                    || (state.level() >= FeatureLevel.STRICTER_ACCESS && existing != null && existing.prefix());
             Refused refused =
                     pool instanceof PoolCommand.Remove ? null : need(Right.WRITE, pool.namespace(), pool.path(), below);
             boolean ends = purges || pool instanceof PoolCommand.Remove;

@@ -17,7 +17,7 @@ import java.util.List;
  * @param pushes notifications to push to clients
  * @param dropped the dropped namespaces; their watches end
  * @param accessChanges users and roles after each change of them, in order
- * @param actors the sender of each request at the time of its answer; empty without access control
+ * @param senders the sender of each request at the time of its answer; empty without access control
  * @param waitMillis the wait time of each queued request that was granted
  * @param holdMillis the hold time of each lease that ended
  */
@@ -29,7 +29,7 @@ public record Applied(
         List<Push> pushes,
         List<Dropped> dropped,
         List<AccessChange> accessChanges,
-        List<Actor> actors,
+        List<Sender> senders,
         List<Long> waitMillis,
         List<Long> holdMillis) {
     /** Creates an instance without access control data, wait times or hold times. */
@@ -50,6 +50,14 @@ public record Applied(
      * @param result the outcome
      */
     public record Push(LeaseId id, Result result) {}
+
+    /**
+     * The sender of a request.
+     *
+     * @param actor the session and its user
+     * @param revision the revision directly after the request
+     */
+    public record Sender(Actor actor, long revision) {}
 
     /**
      * A namespace that was dropped.

@@ -168,7 +168,7 @@ final class LeaseCommands {
         return new Result.Done(new Revision(state.revision));
     }
 
-    private static Result refuseNotHeld(State state, LeaseId id) {
+    static Refused refuseNotHeld(State state, LeaseId id) {
         if (state.locks.waiting(id) != null) {
             return new Refused(ErrorCode.INVALID_ARGUMENT, "lease " + id + " is not granted yet; cancel the request");
         }

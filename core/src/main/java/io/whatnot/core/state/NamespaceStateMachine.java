@@ -108,13 +108,14 @@ public final class NamespaceStateMachine {
         application.found(entry.foundingLevel());
         application.fireDue();
         List<Result> results = new ArrayList<>(entry.requests().size());
-        List<Actor> actors = new ArrayList<>();
+        List<Applied.Sender> senders = new ArrayList<>();
         for (Request request : entry.requests()) {
             Session before = application.draft.access.isOn() ? application.draft.sessions.get(request.session()) : null;
             Result result = application.answer(request, results.size());
             results.add(result);
             if (application.draft.access.isOn()) {
-                actors.add(sender(request, result, before, application.draft));
+                Actor actor = sender(request, result, before, application.draft);
+                senders.add(new Applied.Sender(actor, application.draft.revision));
             }
         }
         State next = application.draft.publish();
@@ -128,7 +129,7 @@ public final class NamespaceStateMachine {
                 output.pushes,
                 output.dropped,
                 output.accessChanges,
-                actors,
+                senders,
                 output.waitMillis,
                 output.holdMillis);
     }

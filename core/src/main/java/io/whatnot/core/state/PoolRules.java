@@ -7,6 +7,7 @@ import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Target;
+import io.whatnot.core.state.lock.LockTrace;
 import io.whatnot.core.state.lock.Pools;
 import io.whatnot.core.state.lock.WaitingRequest;
 import io.whatnot.core.state.map.OrderedMap;
@@ -53,21 +54,22 @@ final class PoolRules {
                         + " slots; claim fewer, or resize the pool");
     }
 
-    static Result describe(State state, Query.Pool query) {
+    static Result describe(State state, Query.Pool query, Viewer viewer) {
         Revision revision = new Revision(state.revision);
         Pools.Place place = state.locks.pools().serving(query.namespace(), query.path());
         Pools.Pool pool = place == null ? null : state.locks.pools().at(place);
         if (place == null || pool == null) {
             return new Result.Pool(revision, Optional.empty(), List.of(), List.of());
         }
+        int limit = query.limit();
+        LockTrace trace = state.locks.trace();
         return new Result.Pool(
                 revision,
                 Optional.of(view(place.path(), pool)),
-                Views.held(state, state.locks.trace().claimsOf(place, query.limit()), query.limit()),
-                Views.waiting(
-                        state,
-                        state.locks.trace().claimantsOf(place, WaitingRequest.NOT_ARRIVED, query.limit()),
-                        query.limit()));
+                viewer.readable(query.namespace(), Views.held(state, trace.claimsOf(place, limit), limit)),
+                viewer.readableQueue(
+                        query.namespace(),
+                        Views.waiting(state, trace.claimantsOf(place, WaitingRequest.NOT_ARRIVED, limit), limit)));
     }
 
     /** A page of the pools of a namespace, without those that were lost. */

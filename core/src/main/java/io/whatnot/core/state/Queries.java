@@ -41,7 +41,7 @@ public final class Queries {
             return isReadable(state, get.namespace()) ? get(state, get) : Namespaces.noSuch(get.namespace());
         }
         if (query instanceof Query.Closest closest) {
-            return state.elements.hasNamespace(closest.namespace())
+            return state.elements.hasNamespace(closest.namespace()) && viewer.knows(closest.namespace())
                     ? closest(state, closest, viewer)
                     : Namespaces.noSuch(closest.namespace());
         }
@@ -51,11 +51,13 @@ public final class Queries {
                     : Namespaces.noSuch(list.namespace());
         }
         if (query instanceof Query.Locks locks) {
-            return isReadable(state, locks.namespace()) ? locks(state, locks) : Namespaces.noSuch(locks.namespace());
+            return isReadable(state, locks.namespace())
+                    ? locks(state, locks, viewer)
+                    : Namespaces.noSuch(locks.namespace());
         }
         if (query instanceof Query.Pool pool) {
             return isReadable(state, pool.namespace())
-                    ? PoolRules.describe(state, pool)
+                    ? PoolRules.describe(state, pool, viewer)
                     : Namespaces.noSuch(pool.namespace());
         }
         if (query instanceof Query.Sessions sessions) {
@@ -151,7 +153,7 @@ public final class Queries {
                         .toList());
     }
 
-    private static Result locks(State state, Query.Locks query) {
+    private static Result locks(State state, Query.Locks query, Viewer viewer) {
         int limit = query.limit();
         List<LockTrace.Obstacle> leases =
                 state.locks.trace().heldIn(query.namespace(), query.path(), query.scope(), limit + 1);
@@ -163,7 +165,7 @@ public final class Queries {
                 new Revision(state.revision),
                 state.timeMillis,
                 held,
-                waiting,
+                viewer.readableQueue(query.namespace(), waiting),
                 held.size() < leases.size() || waiting.size() < requests.size());
     }
 

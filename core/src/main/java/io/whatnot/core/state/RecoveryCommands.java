@@ -150,7 +150,7 @@ final class RecoveryCommands {
         if (state.sessions.get(reclaim.secret()) != null) {
             return new Refused(ErrorCode.UNAUTHENTICATED, "that is not the secret of session " + reclaim.session());
         }
-        Refused full = SessionRules.refuseOneMore(state);
+        Refused full = SessionRules.refuseOneMore(state, reclaim.user());
         if (full != null) {
             return full;
         }

@@ -39,7 +39,7 @@ final class SessionCommands {
                     ? new Result.Opened(known.id(), known.deadlineMillis())
                     : SessionRules.anothersSession(known.id());
         }
-        Refused full = SessionRules.refuseOneMore(state);
+        Refused full = SessionRules.refuseOneMore(state, open.user());
         if (full != null) {
             return full;
         }

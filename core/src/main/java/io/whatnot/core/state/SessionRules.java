@@ -8,11 +8,18 @@ import org.jspecify.annotations.Nullable;
 
 /** How many sessions there may be, and how long each lives. */
 final class SessionRules {
+    /** Sessions above the limit that only administrators get, so that they can end those of other users. */
+    private static final int ADMINISTRATOR_RESERVE = 16;
+
     private SessionRules() {}
 
-    static @Nullable Refused refuseOneMore(State state) {
+    static @Nullable Refused refuseOneMore(State state, String user) {
+        boolean hasReserve = state.level() >= FeatureLevel.STRICTER_ACCESS
+                && state.access.isOn()
+                && state.access.rights(user).isAdministrator();
+        int reserve = hasReserve ? ADMINISTRATOR_RESERVE : 0;
         Refused full = state.level() >= FeatureLevel.SESSIONS_WHEN_FULL ? null : state.refuseGrowth();
-        if (full == null && state.sessions.count() >= state.settings.sessionsMax()) {
+        if (full == null && state.sessions.count() >= state.settings.sessionsMax() + reserve) {
             return new Refused(
                     ErrorCode.RESOURCE_EXHAUSTED,
                     "there are " + state.sessions.count() + " sessions, which is the limit; close some, or raise the"

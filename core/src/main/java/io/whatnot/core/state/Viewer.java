@@ -1,14 +1,17 @@
 package io.whatnot.core.state;
 
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Blocker;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.model.Result.Waiting;
 import io.whatnot.core.model.Right;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.state.access.Access;
 import io.whatnot.core.state.access.Rights;
 import io.whatnot.core.state.session.Session;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The user who sends a query. The user's rights limit what the answer shows. */
@@ -42,6 +45,21 @@ public final class Viewer {
     /** Whether the whole subtree is readable, so that a listing needs no filtering. */
     boolean mayReadAllBelow(String namespace, AbsolutePath path) {
         return rights == null || rights.allowsAllBelow(Right.READ, namespace, path);
+    }
+
+    /** Omits the leases and requests at paths that the user may not read. */
+    List<Blocker> readable(String namespace, List<Blocker> leases) {
+        return leases.stream()
+                .filter(lease -> mayRead(namespace, lease.target().path()))
+                .toList();
+    }
+
+    /** Omits the requests, and the blockers of requests, at paths that the user may not read. */
+    List<Waiting> readableQueue(String namespace, List<Waiting> queue) {
+        return queue.stream()
+                .filter(each -> mayRead(namespace, each.request().target().path()))
+                .map(each -> new Waiting(each.request(), each.position(), readable(namespace, each.blockers())))
+                .toList();
     }
 
     boolean knows(String namespace) {

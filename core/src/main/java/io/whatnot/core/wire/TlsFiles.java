@@ -65,7 +65,13 @@ public final class TlsFiles implements AutoCloseable {
         this(certificate, key, authorities, null, checkingThread());
     }
 
-    TlsFiles(@Nullable Path certificate, @Nullable Path key, @Nullable Path authorities, @Nullable String ownCluster, ScheduledExecutorService checks) throws IOException {
+    TlsFiles(
+            @Nullable Path certificate,
+            @Nullable Path key,
+            @Nullable Path authorities,
+            @Nullable String ownCluster,
+            ScheduledExecutorService checks)
+            throws IOException {
         if ((certificate == null) != (key == null)) {
             throw new IllegalArgumentException(
                     "a certificate needs its key, and a key its certificate; name both files");

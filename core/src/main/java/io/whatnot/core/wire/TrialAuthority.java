@@ -107,13 +107,18 @@ public final class TrialAuthority {
         } catch (GeneralSecurityException e) {
             throw new IOException(file + " can't be read: " + e.getMessage(), e);
         }
-        List<String> all = names == null ? List.of() : names.stream().map(each -> String.valueOf(each.get(1))).toList();
+        List<String> all = names == null
+                ? List.of()
+                : names.stream().map(each -> String.valueOf(each.get(1))).toList();
         String prefix = TlsFiles.nodeName("");
         String uri = all.stream()
                 .filter(each -> each.startsWith(prefix))
                 .findFirst()
-                .orElseThrow(() -> new IOException(file + " is not a certificate for nodes; delete it to get a new one"));
-        return new NodeNames(uri.substring(prefix.length()), all.stream().filter(each -> !each.equals(uri)).toList());
+                .orElseThrow(
+                        () -> new IOException(file + " is not a certificate for nodes; delete it to get a new one"));
+        return new NodeNames(
+                uri.substring(prefix.length()),
+                all.stream().filter(each -> !each.equals(uri)).toList());
     }
 
     /**

@@ -91,7 +91,7 @@ class AuditTrailTest {
                 List.of(),
                 List.of(),
                 List.of(),
-                List.of(actor),
+                List.of(new Applied.Sender(actor, 1)),
                 List.of(),
                 List.of());
         boolean isWhole = trail.applied(entry, applied, access);

@@ -44,7 +44,7 @@ public final class Comparison {
                         .toList(),
                 applied.dropped(),
                 applied.accessChanges(),
-                applied.actors(),
+                applied.senders(),
                 List.of(),
                 List.of());
     }

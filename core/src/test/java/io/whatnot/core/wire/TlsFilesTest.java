@@ -30,7 +30,12 @@ final class TlsFilesTest {
     @Test
     void aNodeKeepsItsCertificateIfTheNewOneIsForAnotherCluster() throws IOException {
         issueAndCheck("shop");
-        try (TlsFiles files = new TlsFiles(folder.resolve("node.pem"), folder.resolve("node.key"), folder.resolve("ca.pem"), "shop", new ManualChecks())) {
+        try (TlsFiles files = new TlsFiles(
+                folder.resolve("node.pem"),
+                folder.resolve("node.key"),
+                folder.resolve("ca.pem"),
+                "shop",
+                new ManualChecks())) {
             X509Certificate first = shown(files);
 
             issueAndCheck("another");

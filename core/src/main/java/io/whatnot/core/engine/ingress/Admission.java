@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Enforces the rate limits on the leader. A request over a limit is refused with RATE_LIMITED and a retry delay that
  * assumes no other traffic. The request is not proposed, so it is certainly not executed. A lease request counts once
- * against its session, the session's name and each requested path, whichever node received it. It takes a token from
+ * against its session, the session's user or name, and each requested path, whichever node received it. It takes a token from
  * all these buckets or, if refused, from none. A retry of an already answered request takes no tokens. Priority
  * requests are never refused.
  *
@@ -125,7 +125,10 @@ public final class Admission {
             paths.limit(limits.pathRate(), limits.pathBurst());
         }
         long nanos = scheduler.nanoTime();
-        String name = session.name();
+        // A client chooses its name freely, so an authenticated user is the better identity.
+        String name = session.actor().user().isEmpty()
+                ? session.name()
+                : session.actor().user();
         String id = Long.toString(session.id());
         List<String> places = acquire.targets().stream()
                 .map(Target::path)

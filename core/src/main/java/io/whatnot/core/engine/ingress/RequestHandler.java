@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.whatnot.core.engine.AccessGate;
 import io.whatnot.core.engine.Answer;
+import io.whatnot.core.engine.AuditTrail;
 import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.engine.leader.ClusterTicker;
 import io.whatnot.core.engine.leader.DecodedRequest;
@@ -11,6 +12,7 @@ import io.whatnot.core.engine.leader.FeatureLevelCoordinator;
 import io.whatnot.core.engine.leader.LeaderActivation;
 import io.whatnot.core.engine.leader.MemoryLimit;
 import io.whatnot.core.engine.leader.Proposer;
+import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Command;
@@ -26,9 +28,12 @@ import io.whatnot.core.protocol.RequestCodec;
 import io.whatnot.core.state.AccessRules;
 import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.session.Session;
 import io.whatnot.core.wire.Origin;
 import io.whatnot.core.wire.Peer;
 import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Routes a request: refuses it, forwards it to the leader or, on the leader, admits and proposes it. */
 public final class RequestHandler {
@@ -46,6 +51,7 @@ public final class RequestHandler {
     private final AccessGate accessGate;
     private final ReplicatedLog log;
     private final LeaderLink link;
+    private final Supplier<@Nullable AuditTrail> audit;
 
     public RequestHandler(
             int levelMax,
@@ -58,7 +64,8 @@ public final class RequestHandler {
             FeatureLevelCoordinator levelCoordinator,
             AccessGate accessGate,
             ReplicatedLog log,
-            LeaderLink link) {
+            LeaderLink link,
+            Supplier<@Nullable AuditTrail> audit) {
         this.levelMax = levelMax;
         this.machine = machine;
         this.proposer = proposer;
@@ -70,6 +77,7 @@ public final class RequestHandler {
         this.accessGate = accessGate;
         this.log = log;
         this.link = link;
+        this.audit = audit;
     }
 
     /**
@@ -111,7 +119,7 @@ public final class RequestHandler {
                             ErrorCode.PERMISSION_DENIED,
                             "administration commands are accepted only from the machine of a node, by loopback: run them there"));
         } else if (ticker.term() != 0) {
-            activation.note(State.roundedUpTtl(command.heldForMillis()), () -> propose(decoded, sink));
+            noteTtlAndPropose(decoded, sink);
         } else if (forwarded) {
             sink.answer(Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, "this node is no longer the leader"));
         } else {
@@ -152,24 +160,58 @@ public final class RequestHandler {
         return machine.state().access().isOn() || origin == Origin.HERE || (origin == Origin.NODE && forwarded);
     }
 
+    /** Runs on the leader, whose disk must have a ttl before it is granted. */
+    private void noteTtlAndPropose(DecodedRequest decoded, Answer.Sink sink) {
+        Request request = decoded.request();
+        State state = machine.state();
+        long ttl = State.roundedUpTtl(request.command().heldForMillis());
+        Refused denied = activation.isNoted(ttl) ? null : AccessRules.refuseTtl(state, request);
+        if (accessGate.isClosed(state)) {
+            sink.answer(Answer.accessAwaited());
+        } else if (denied != null) {
+            refuseUnlessDone(decoded, denied, audited(request, sink));
+        } else {
+            activation.note(ttl, () -> propose(decoded, sink));
+        }
+    }
+
+    /** Adds the answer to the audit log, for a request that does not become a log entry. */
+    private Answer.Sink audited(Request request, Answer.Sink sink) {
+        State state = machine.state();
+        AuditTrail trail = audit.get();
+        if (trail == null || !state.access().isOn()) {
+            return sink;
+        }
+        Session session = state.sessions().get(request.session());
+        String user = request.command() instanceof SessionCommand command ? command.user() : "";
+        Actor actor = session == null ? new Actor("", request.session(), user, "") : session.actor();
+        return answer -> {
+            trail.answered(
+                    actor, request.command(), answer.result(), machine.state().timeMillis());
+            sink.answer(answer);
+        };
+    }
+
     /** Runs on the leader. A request above the cluster's feature level must never reach older nodes. */
     private void propose(DecodedRequest decoded, Answer.Sink sink) {
         Request request = decoded.request();
         Command command = request.command();
         Refused above = machine.state().refuseAbove(command);
+        boolean reachesOtherNodes =
+                command instanceof AdminCommand.RaiseLevel || command instanceof AdminCommand.ChangeMembers;
+        Refused denied =
+                reachesOtherNodes ? AccessRules.refuseUnlessAdministrator(machine.state(), request.session()) : null;
         if (accessGate.isClosed(machine.state())) {
             sink.answer(Answer.accessAwaited());
         } else if (above != null) {
             sink.answer(new Answer(above, 0, true));
+        } else if (denied != null) {
+            audited(request, sink).answer(new Answer(denied, 0, true));
         } else if (command instanceof AdminCommand.RaiseLevel raise) {
             levelCoordinator.ifSupported(raise.level(), () -> proposer.submit(decoded, false, sink), sink);
         } else if (command instanceof AdminCommand.ChangeMembers change) {
-            Refused denied = AccessRules.refuseUnlessAdministrator(machine.state(), request.session());
-            if (denied != null) {
-                sink.answer(new Answer(denied, 0, true));
-                return;
-            }
-            log.changeMembers(forLog(change), outcome -> sink.answer(answerOf(outcome)));
+            Answer.Sink audited = audited(request, sink);
+            log.changeMembers(forLog(change), outcome -> audited.answer(answerOf(outcome)));
         } else {
             Refused full = memory.refuse(command, machine.state());
             if (full == null) {

@@ -118,6 +118,11 @@ public final class LeaderActivation {
         }
     }
 
+    /** Whether this node has recorded on disk that a ttl of this length may be in use. */
+    public boolean isNoted(long millis) {
+        return millis <= noted;
+    }
+
     /** Runs an action once this node has recorded on disk that a ttl of this length may be in use. */
     public void note(long millis, Runnable then) {
         if (millis <= noted) {

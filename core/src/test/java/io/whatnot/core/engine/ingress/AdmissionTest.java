@@ -10,6 +10,7 @@ import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
@@ -69,7 +70,11 @@ class AdmissionTest {
     }
 
     private long open(String name) {
-        Command open = new SessionCommand.Open(new Secret(7, ++secrets), 3_600_000, name);
+        return open(name, "");
+    }
+
+    private long open(String name, String user) {
+        Command open = new SessionCommand.Open(new Secret(7, ++secrets), 3_600_000, name).of(user);
         return ((Result.Opened) apply(new Request(0, 0, 0, List.of(), "", open))).session();
     }
 
@@ -242,5 +247,18 @@ class AdmissionTest {
         assertThat(admission.inFlightSessions()).isEqualTo(100);
         answerAll();
         assertThat(admission.inFlightSessions()).isZero();
+    }
+
+    @Test
+    void aUserDoesNotAvoidTheRateWithAnotherClientName() {
+        limit(perIdentity(1, 1));
+        machine.apply(new Entry(1, List.of(), FeatureLevel.NEWEST));
+
+        assertThat(retryMillis(request(open("first", "ann"), acquire("/a")), false))
+                .isZero();
+        assertThat(retryMillis(request(open("second", "ann"), acquire("/a")), false))
+                .isPositive();
+        assertThat(retryMillis(request(open("first", "bob"), acquire("/a")), false))
+                .isZero();
     }
 }

@@ -1,8 +1,10 @@
 package io.whatnot.core.engine.ingress;
 
+import static io.whatnot.core.wire.Peer.ofUser;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.whatnot.core.engine.AuditTrail;
 import io.whatnot.core.engine.Engine;
 import io.whatnot.core.engine.FakeStream;
 import io.whatnot.core.engine.ReplicatedLog;
@@ -10,10 +12,13 @@ import io.whatnot.core.engine.ScriptedLog;
 import io.whatnot.core.engine.VirtualScheduler;
 import io.whatnot.core.engine.leader.MemoryLimit;
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.AdminCommand;
+import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Request;
@@ -27,6 +32,7 @@ import io.whatnot.core.protocol.EntryCodec;
 import io.whatnot.core.protocol.RequestCodec;
 import io.whatnot.core.protocol.ResultCodec;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.state.Machine;
 import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
 import io.whatnot.core.wire.FrameListener;
@@ -123,6 +129,75 @@ final class RequestHandlerTest {
         log.memory = FULL;
         ann.sequence--;
         assertThat(ResultCodec.decode(ann.ask(register()).getResult())).isInstanceOf(Result.Done.class);
+    }
+
+    // ---- access control
+
+    /** Makes ann an administrator, and bob a user without roles. Returns the audit records from then on. */
+    private List<AuditRecord> controlAccess() {
+        log.listener()
+                .restored(
+                        0,
+                        new Machine()
+                                .found(FeatureLevel.NEWEST)
+                                .controlAccess("ann", "bob")
+                                .state());
+        ann.user = "ann";
+        bob.user = "bob";
+        ann.open();
+        bob.open();
+        List<AuditRecord> records = new ArrayList<>();
+        engine.audit(new AuditTrail(Runnable::run, records::addAll));
+        return records;
+    }
+
+    @Test
+    void aDeniedRequestDoesNotMakeTheNextRecoveryLonger() {
+        controlAccess();
+        log.keepsNotes();
+        long day = 86_400_000;
+        Command forADay = new LeaseCommand.Acquire("n", List.of(Target.element("/a")), day, 0, "");
+
+        assertThat(refusal(bob.ask(forADay))).isEqualTo(ErrorCode.PERMISSION_DENIED);
+        assertThat(refusal(bob.ask(new LeaseCommand.Renew(1, day)))).isEqualTo(ErrorCode.LEASE_LOST);
+        assertThat(log.notes()).isEmpty();
+
+        ann.send(forADay);
+        assertThat(log.notes()).containsExactly(State.roundedUpTtl(day));
+    }
+
+    @Test
+    void changesOfMembersAreAuditedThoughTheyAreNoLogEntries() {
+        List<AuditRecord> records = controlAccess();
+        Command remove = new AdminCommand.ChangeMembers(AdminCommand.MemberAction.REMOVE, "n3", "");
+
+        bob.ask(remove);
+        ann.ask(remove);
+
+        assertThat(records)
+                .extracting(record -> record.actor().user() + " " + record.action() + " " + record.outcome())
+                .containsExactly("bob ChangeMembers PERMISSION_DENIED", "ann ChangeMembers DONE");
+    }
+
+    @Test
+    void changesThatShareALogEntryAreAuditedWithTheirOwnRevisions() {
+        List<AuditRecord> records = controlAccess();
+        for (int i = 0; i < 5; i++) {
+            ann.send(new ElementCommand.Register("n", AbsolutePath.parse("/" + i), 0));
+        }
+        log.commitAll();
+
+        assertThat(records)
+                .extracting(AuditRecord::revision)
+                .hasSize(5)
+                .doesNotHaveDuplicates()
+                .endsWith(engine.state().revision());
+    }
+
+    @Test
+    void onlyAnAdministratorMakesTheLeaderAskOtherNodesForTheirLevels() {
+        controlAccess();
+        assertThat(refusal(bob.ask(new AdminCommand.RaiseLevel(99)))).isEqualTo(ErrorCode.PERMISSION_DENIED);
     }
 
     // ---- sessions and connections
@@ -372,6 +447,7 @@ final class RequestHandlerTest {
         FakeStream<V1.ControlReply> replies = new FakeStream<>();
         private @Nullable FrameListener<V1.ControlFrame> node;
         long session;
+        String user = "";
         private long sequence;
         private long lastCall;
 
@@ -380,7 +456,7 @@ final class RequestHandlerTest {
         }
 
         void connect() {
-            node = engine.control(replies);
+            node = user.isEmpty() ? engine.control(replies) : engine.control(replies, ofUser(user));
             Objects.requireNonNull(node)
                     .frame(V1.ControlFrame.newBuilder()
                             .setHello(V1.Hello.getDefaultInstance())

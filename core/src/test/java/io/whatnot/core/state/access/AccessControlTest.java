@@ -12,6 +12,7 @@ import io.whatnot.core.model.AccessCommand;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.ElementCommand.Condition;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Permission;
 import io.whatnot.core.model.Query;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** What users may do, and what becomes of what they have when they may no longer. */
 class AccessControlTest {
-    private final Machine machine = new Machine().found(9).controlAccess("root");
+    private final Machine machine = new Machine().found(FeatureLevel.NEWEST).controlAccess("root");
     private final Client root = machine.openAs("root");
 
     /** A user with one role, of his own name, that allows something. */
@@ -155,6 +156,93 @@ class AccessControlTest {
                         List.of(),
                         List.of(new Operation.Change(ann.putting("/a", "1", 0, false, Condition.NONE)))))
                 .isInstanceOf(Result.Transacted.class);
+    }
+
+    @Test
+    void changingAPrefixPoolNeedsTheRightOnItsSubtree() {
+        Client ann = user("ann", "/t", Right.WRITE, Right.DELETE);
+        done(root.deny("ann", "/t/secret", Right.WRITE, Right.DELETE));
+        done(root.createPool("/t", 2, true, false));
+
+        refused(ErrorCode.PERMISSION_DENIED, ann.removePool("/t"));
+        refused(ErrorCode.PERMISSION_DENIED, ann.resizePool("/t", 1));
+        refused(ErrorCode.PERMISSION_DENIED, ann.createPool("/t", 1, false, true));
+    }
+
+    @Test
+    void makingAPermanentElementExpireNeedsTheRightToDelete() {
+        Client ann = user("ann", "/", Right.WRITE);
+        written(ann.putFor(1_000, "/own", "1"));
+        written(ann.putFor(1_000, "/own", "2"));
+        written(root.put("/permanent", "1"));
+
+        refused(ErrorCode.PERMISSION_DENIED, ann.putFor(1_000, "/permanent", "2"));
+        refused(ErrorCode.PERMISSION_DENIED, ann.putEphemeral("/permanent", "2"));
+        written(root.putFor(1_000, "/permanent", "2"));
+    }
+
+    @Test
+    void anAdministratorGetsASessionWhenOtherUsersHaveTakenAll() {
+        done(root.set("sessionsMax", 2));
+        user("ann", "/", Right.READ);
+
+        refused(ErrorCode.RESOURCE_EXHAUSTED, machine.openAs("ann", new Secret(9, 1)));
+        assertThat(machine.openAs("root", new Secret(9, 2))).isInstanceOf(Result.Opened.class);
+    }
+
+    @Test
+    void belowTheirFeatureLevelTheStricterRulesDoNotApply() {
+        Machine old = new Machine().found(FeatureLevel.STRICTER_ACCESS - 1).controlAccess("root");
+        Client admin = old.openAs("root");
+        done(admin.allow("ann", "/t", Right.WRITE));
+        done(admin.deny("ann", "/t/secret", Right.WRITE));
+        done(admin.grant("ann", "ann"));
+        done(admin.createPool("/t", 2, true, false));
+        written(admin.put("/t/permanent", "1"));
+        done(admin.set("sessionsMax", 2));
+        Client ann = old.openAs("ann");
+
+        done(ann.resizePool("/t", 1));
+        written(ann.putFor(1_000, "/t/permanent", "2"));
+        refused(ErrorCode.RESOURCE_EXHAUSTED, old.openAs("root", new Secret(9, 2)));
+    }
+
+    @Test
+    void aPoolShowsOnlyTheClaimsThatTheUserMayRead() {
+        user("ann", "/p/ann", Right.READ);
+        done(root.createPool("/p", 1, true, false));
+        granted(root.as("1").claim("/p/secret", 1));
+        queued(root.as("2").claim("/p/secret", 1));
+        queued(root.as("3").claim("/p/ann", 1));
+
+        Result pool = machine.askAs("ann", new Query.Pool("n", AbsolutePath.parse("/p/ann"), 10));
+        assertThat(pool)
+                .isInstanceOf(Result.Pool.class)
+                .asString()
+                .contains("/p/ann")
+                .doesNotContain("secret");
+    }
+
+    @Test
+    void aQueueShowsOnlyTheBlockersThatTheUserMayRead() {
+        user("ann", "/ok", Right.READ);
+        granted(root.as("1").lock(Target.element("/secret")));
+        queued(root.as("2").lock(Target.element("/ok"), Target.element("/secret")));
+
+        Result locks = machine.askAs("ann", new Query.Locks("n", AbsolutePath.parse("/ok"), Scope.ELEMENT, 10));
+        assertThat(locks)
+                .isInstanceOf(Result.Locks.class)
+                .asString()
+                .contains("/ok")
+                .doesNotContain("secret");
+    }
+
+    @Test
+    void theClosestElementDoesNotRevealThatANamespaceExists() {
+        user("ann", "/", Right.READ);
+        written(root.in("secret").put("/a", "1"));
+
+        refused(ErrorCode.NO_SUCH_NAMESPACE, machine.askAs("ann", new Query.Closest("secret", AbsolutePath.ROOT)));
     }
 
     // ---- revocation
