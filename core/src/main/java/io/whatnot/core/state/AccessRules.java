@@ -109,7 +109,7 @@ public final class AccessRules {
         }
         if (command instanceof LeaseCommand.Renew renew) {
             LeaseId id = new LeaseId(session.id(), renew.lease());
-            return state.locks.lease(id) == null ? LeaseCommands.refuseNotHeld(state, id) : null;
+            return state.locks.lease(id) == null ? Leases.refuseNotHeld(state, id) : null;
         }
         return command instanceof LeaseCommand.Acquire acquire
                 ? refuseLease(state, session.actor().user(), acquire)

@@ -121,7 +121,7 @@ final class LeaseCommands {
         LeaseId id = new LeaseId(request.session(), renew.lease());
         Lease lease = state.locks.lease(id);
         if (lease == null) {
-            return refuseNotHeld(state, id);
+            return Leases.refuseNotHeld(state, id);
         }
         if (!RecoveryRules.isUsable(state, id)) {
             return state.recoveringRefusal();
@@ -143,7 +143,7 @@ final class LeaseCommands {
         LeaseId id = new LeaseId(request.session(), release.lease());
         Lease lease = state.locks.lease(id);
         if (lease == null) {
-            Result refused = refuseNotHeld(state, id);
+            Result refused = Leases.refuseNotHeld(state, id);
             if (state.locks.waiting(id) == null) {
                 state.sessions.bury(request.session(), release.lease());
             }
@@ -166,16 +166,5 @@ final class LeaseCommands {
         }
         state.sessions.bury(id.session(), id.sequence());
         return new Result.Done(new Revision(state.revision));
-    }
-
-    static Refused refuseNotHeld(State state, LeaseId id) {
-        if (state.locks.waiting(id) != null) {
-            return new Refused(ErrorCode.INVALID_ARGUMENT, "lease " + id + " is not granted yet; cancel the request");
-        }
-        if (state.sessions.endOf(id.session(), id.sequence()) instanceof Refused end
-                && end.code() == ErrorCode.LEASE_LOST) {
-            return end;
-        }
-        return new Refused(ErrorCode.LEASE_LOST, "no lease " + id + " is held: it was released, or never granted");
     }
 }

@@ -319,4 +319,15 @@ final class Leases {
         return Deadline.ofWait(
                 waiting.deadlineMillis(), waiting.id().session(), waiting.id().sequence());
     }
+
+    static Refused refuseNotHeld(State state, LeaseId id) {
+        if (state.locks.waiting(id) != null) {
+            return new Refused(ErrorCode.INVALID_ARGUMENT, "lease " + id + " is not granted yet; cancel the request");
+        }
+        if (state.sessions.endOf(id.session(), id.sequence()) instanceof Refused end
+                && end.code() == ErrorCode.LEASE_LOST) {
+            return end;
+        }
+        return new Refused(ErrorCode.LEASE_LOST, "no lease " + id + " is held: it was released, or never granted");
+    }
 }
