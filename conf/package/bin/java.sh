@@ -60,6 +60,10 @@ node_heap() {
   [ "$megabytes" -ge 256 ] || megabytes=256
   [ "$megabytes" -le 1024 ] || megabytes=1024
   echo "-Xms${megabytes}m -Xmx${megabytes}m"
+  # The serial collector would use a third of the heap for new objects, and soon touch all of that memory.
+  if [ -n "$(collector)" ] && [ "$megabytes" -ge 512 ]; then
+    echo "-Xmn96m"
+  fi
 }
 
 # unless_given HEAP COLLECTOR OPTIONS: the flags for this heap and this collector, unless the user's options already set them. Java refuses to
