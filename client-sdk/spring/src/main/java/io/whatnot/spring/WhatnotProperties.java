@@ -85,7 +85,7 @@ public record WhatnotProperties(
         if (tls.isOn()) {
             if ((tls.certificate == null) != (tls.key == null)) {
                 throw new WrongPropertyException(
-                        "of whatnot.tls.certificate and whatnot.tls.key only one is set",
+                        "only one of whatnot.tls.certificate and whatnot.tls.key is set",
                         "Name both files, or none of them.");
             }
             builder.tls(new Tls(tls.authorities, tls.certificate, tls.key));
@@ -98,11 +98,11 @@ public record WhatnotProperties(
     private Credentials credentials() {
         if (user == null || user.isEmpty() || password == null || password.isEmpty()) {
             throw new WrongPropertyException(
-                    "of whatnot.user and whatnot.password only one is set", "Set both, or none of them.");
+                    "only one of whatnot.user and whatnot.password is set", "Set both, or none of them.");
         }
         if (!tls.isOn()) {
             throw new WrongPropertyException(
-                    "whatnot.password is set, but passwords are sent by TLS alone",
+                    "whatnot.password is set, but passwords are sent only over TLS",
                     "Set whatnot.tls.authorities to the file of the authorities that signed the nodes' certificates, or"
                             + " whatnot.tls.enabled=true if the JDK trusts them.");
         }
@@ -140,7 +140,7 @@ public record WhatnotProperties(
             return endpoints.equals(LOCAL) ? builder.local() : builder.connect(endpoints);
         } catch (IllegalArgumentException e) {
             throw new WrongPropertyException(
-                    "the client can't be made as the properties whatnot.* say: " + e.getMessage(),
+                    "the client can't be created from the properties whatnot.*: " + e.getMessage(),
                     "Correct the property that this is about. whatnot.endpoints is \"" + endpoints + "\".");
         }
     }

@@ -199,8 +199,8 @@ final class WhatnotAutoConfigurationTest {
             whatnot.request-timeout=0s        | whatnot.request-timeout is 0ms             | or leave it out for the default
             whatnot.namespace=a/b             | whatnot.namespace is "a/b"                 | Choose another name
             whatnot.cluster=0123456789012345678901234567890123456789012345678901234567890123 | whatnot.cluster is "0123456789012345678901234567890123456789012345678901234567890123": the name of a cluster has at most 63 | Set whatnot.cluster to the name that the nodes have
-            whatnot.user=ann                  | of whatnot.user and whatnot.password only one is set | Set both
-            whatnot.tls.key=/k.pem            | of whatnot.tls.certificate and whatnot.tls.key only one is set | Name both files
+            whatnot.user=ann                  | only one of whatnot.user and whatnot.password is set | Set both
+            whatnot.tls.key=/k.pem            | only one of whatnot.tls.certificate and whatnot.tls.key is set | Name both files
             whatnot.tls.authorities=/no/such.pem | /no/such.pem                            | Correct the property
             """)
     void aWrongPropertyIsNamedWithTheRuleAndTheWayOut(String property, String problem, String action) {
@@ -220,7 +220,7 @@ final class WhatnotAutoConfigurationTest {
                 .withPropertyValues("whatnot.user=ann", "whatnot.password=secret")
                 .run(context -> assertThat(context.getStartupFailure())
                         .rootCause()
-                        .hasMessageContaining("passwords are sent by TLS alone")
+                        .hasMessageContaining("passwords are sent only over TLS")
                         .hasMessageContaining("whatnot.tls.authorities")
                         .hasMessageNotContaining("secret"));
     }

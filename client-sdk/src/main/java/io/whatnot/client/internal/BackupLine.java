@@ -81,11 +81,11 @@ final class BackupLine {
                 } else if (token == JsonToken.VALUE_TRUE || token == JsonToken.VALUE_FALSE) {
                     parsed.with(name, token == JsonToken.VALUE_TRUE);
                 } else {
-                    throw new IllegalArgumentException(name + " is neither text nor a whole number nor true or false");
+                    throw new IllegalArgumentException(name + " must be text, a whole number, true or false");
                 }
             }
             if (json.nextToken() != null) {
-                throw new IllegalArgumentException("something follows the object");
+                throw new IllegalArgumentException("there is more text after the object");
             }
         } catch (UnexpectedEndOfInputException e) {
             throw new IllegalArgumentException("it is cut off, so the file is not complete", e);

@@ -154,7 +154,7 @@ final class Restore {
                     }
                     number++;
                     if (lines.readLine() != null) {
-                        throw new IllegalArgumentException("something follows the end of the backup");
+                        throw new IllegalArgumentException("there is more text after the end of the backup");
                     }
                     return;
                 }
