@@ -147,7 +147,7 @@ final class BackupCommandsTest {
         files.put(
                 head + "{\"path\":\"/a\"}\n{\"end\":4}\n",
                 "line 4: the backup had 4 lines before this one, and now has 3");
-        files.put(head + "{\"end\":2}\nmore\n", "line 4: something follows the end");
+        files.put(head + "{\"end\":2}\nmore\n", "line 4: there is more text after the end");
         files.put(head + "{\"path\":\"a\"}\n{\"end\":3}\n", "line 3: ");
         files.put(
                 head + "{\"pool\":\"/a\",\"size\":0,\"prefix\":true}\n{\"end\":3}\n", "line 3: size of the pool is 0");
