@@ -1,9 +1,9 @@
 /**
  * The replicated state machine: a function of the log and nothing else. {@link
- * io.whatnot.core.state.NamespaceStateMachine} applies entries, answers queries, and writes and reads images; on every
+ * io.whatnot.core.state.NamespaceStateMachine} applies entries; on every
  * node and in every run the same log gives the same state, answers and events.
  *
- * <p>Each concern has its own package: {@code tree} (elements), {@code lock} and {@code session}. Each owns its data
+ * <p>Each concern has its own package: {@code tree} (elements), {@code lock}, {@code session} and {@code access}. Each owns its data
  * and does not depend on the others. This package combines them, in layers without cycles:
  *
  * <ul>
