@@ -127,9 +127,9 @@ final class PackageTest {
 
         assertThat(run(strict, whatnot, "--version").out).matches("whatnot .*\n");
 
-        Map<String, String> verbose = Map.of("WHATNOT_NODE_OPTS", "-Xmx128m -Xlog:class+load");
+        Map<String, String> verbose = Map.of("WHATNOT_NODE_OPTS", "-Xmx128m -XX:+PrintCommandLineFlags");
         assertThat(run(verbose, program("whatnot-node").toString(), "--help").out)
-                .contains("io.whatnot.node.NodeMain source: shared objects file");
+                .containsAnyOf("-XX:SharedArchiveFile=", "-XX:AOTCache=");
     }
 
     @Test
