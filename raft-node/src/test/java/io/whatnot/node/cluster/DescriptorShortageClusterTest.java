@@ -1,14 +1,17 @@
 package io.whatnot.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
 import io.whatnot.core.model.Value;
+import io.whatnot.node.raft.log.MetadataFile;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +35,9 @@ final class DescriptorShortageClusterTest {
             try (NamespaceManager present = cluster.connect("present")) {
                 Namespace ns = present.namespace("shop");
                 ns.put("/before", Value.of("1"));
+                for (int node = 0; node < 3; node++) {
+                    cluster.awaitCaughtUp(node, leader); // so the nodes have their connections to each other
+                }
                 for (int node : new int[] {leader, follower}) {
                     cluster.node(node).allowNoMoreDescriptors();
                 }
@@ -57,6 +63,32 @@ final class DescriptorShortageClusterTest {
             for (int node = 0; node < 3; node++) {
                 assertThat(cluster.node(node).isAlive()).isTrue();
             }
+        }
+    }
+
+    @Test
+    void aNodeThatMustWriteItsMetadataWaitsForADescriptor(@TempDir Path folder) throws Exception {
+        try (ProcessCluster cluster = ProcessCluster.start(folder, 3, List.of("-cp", jars(folder)))) {
+            int leader = cluster.awaitLeader();
+            int follower = (leader + 1) % 3;
+            NodeProcess node = cluster.node(follower);
+            cluster.awaitCaughtUp(follower, leader);
+            node.allowNoMoreDescriptors();
+
+            // Each node writes the longest ttl that it has seen.
+            Duration ttl = Duration.ofMinutes(5);
+            try (NamespaceManager client =
+                    NamespaceManager.builder().sessionTtl(ttl).connect(cluster.endpoint(leader))) {
+                client.namespace("shop").put("/a", Value.of("1"));
+                await().atMost(Duration.ofSeconds(30))
+                        .until(() -> !node.isAlive() || node.output().contains("no free file descriptor"));
+            }
+            node.allowDescriptors();
+
+            MetadataFile file = new MetadataFile(cluster.data(follower));
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> file.read().orElseThrow().longestTtlMillis() >= ttl.toMillis());
+            assertThat(node.isAlive()).as(node.output()).isTrue();
         }
     }
 

@@ -144,7 +144,7 @@ public final class NodeProcess implements AutoCloseable {
                 .start()
                 .waitFor();
         if (code != 0) {
-            throw new AssertionError("prlimit ended with " + code);
+            throw new AssertionError("prlimit ended with " + code + "; the process printed:\n" + output());
         }
     }
 
