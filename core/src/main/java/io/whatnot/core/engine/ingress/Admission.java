@@ -142,7 +142,7 @@ public final class Admission {
                 .orElse(0);
         long wait = Math.max(identity, Math.max(own, path));
         if (wait > 0) {
-            return refusal(wait == identity ? name : null, wait == own ? id : null, acquire, wait);
+            return refusal(wait == identity ? describe(session) : null, wait == own ? id : null, acquire, wait);
         }
         identities.take(name, nanos);
         sessions.take(id, nanos);
@@ -150,11 +150,16 @@ public final class Admission {
         return null;
     }
 
+    private static String describe(Session session) {
+        String user = session.actor().user();
+        return user.isEmpty() ? "clients named \"" + session.name() + "\"" : "the clients of user " + user;
+    }
+
     private static Answer refusal(
             @Nullable String identity, @Nullable String session, LeaseCommand.Acquire acquire, long waitNanos) {
         long millis = TimeUnit.NANOSECONDS.toMillis(waitNanos + 999_999);
         String whose = identity != null
-                ? "clients named \"" + identity + "\" ask for leases faster than the setting identityRate allows"
+                ? identity + " ask for leases faster than the setting identityRate allows"
                 : session != null
                         ? "session " + session + " asks for leases faster than the setting sessionRate allows"
                         : "leases on " + acquire.targets() + " in namespace " + acquire.namespace()

@@ -27,11 +27,13 @@ import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.model.Target;
+import io.whatnot.core.model.Token;
 import io.whatnot.core.protocol.CommonCodec;
 import io.whatnot.core.protocol.EntryCodec;
 import io.whatnot.core.protocol.RequestCodec;
 import io.whatnot.core.protocol.ResultCodec;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.state.AccessRules;
 import io.whatnot.core.state.Machine;
 import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
@@ -43,6 +45,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -164,6 +167,27 @@ final class RequestHandlerTest {
 
         ann.send(forADay);
         assertThat(log.notes()).containsExactly(State.roundedUpTtl(day));
+    }
+
+    @Test
+    void aDeniedSessionDoesNotMakeTheNextRecoveryLonger() {
+        controlAccess();
+        Secret secret = new Secret(0, 99);
+        LeaseCommand.Acquire forADay = new LeaseCommand.Acquire("n", List.of(Target.element("/a")), 86_400_000, 0, "");
+        List<SessionCommand.Held> held = List.of(new SessionCommand.Held(1, "", forADay, new Token(1)));
+        Function<String, Command> open = user -> new SessionCommand.Open(secret, 60_000, "app", user);
+        Function<String, Command> reclaim =
+                user -> new SessionCommand.Reclaim(secret, 7, 1, 60_000, "app", 1, held, List.of(), false, user);
+
+        assertThat(mayRaiseTtl(open.apply("bob"))).isTrue();
+        assertThat(mayRaiseTtl(open.apply("stranger"))).isFalse();
+        assertThat(mayRaiseTtl(reclaim.apply("ann"))).isTrue();
+        assertThat(mayRaiseTtl(reclaim.apply("bob"))).isFalse();
+        assertThat(mayRaiseTtl(reclaim.apply("stranger"))).isFalse();
+    }
+
+    private boolean mayRaiseTtl(Command command) {
+        return AccessRules.refuseTtl(engine.state(), new Request(0, 0, 0, List.of(), "", command)) == null;
     }
 
     @Test
