@@ -22,14 +22,18 @@ import org.slf4j.LoggerFactory;
  * one entry, stamped with cluster time. If no entry is in flight, a request is appended immediately.
  *
  * <p>An entry costs about as much as twenty requests, because it wakes about twenty threads on three nodes. The
- * proposer therefore keeps few, large entries in flight: the higher the load, the less each request costs.
+ * proposer therefore keeps few, large entries in flight: the higher the load, the less each request costs. As in
+ * Nagle's algorithm (RFC 896), a second entry starts only if it is full, or if the first one is slow.
  *
  * <p>Priority requests (heartbeats, releases, cancels, closes) go first and are never refused. Other requests are
  * refused when the queue is full. Sessions take turns, so a busy session does not delay the others.
  */
 public final class Proposer {
-    /** The maximum number of entries in flight: the next entry is built while one is being replicated. */
+    /** The maximum number of entries in flight. */
     static final int ENTRIES_MAX = 2;
+
+    /** An entry in flight for this long waits for a disk or a network. The next request then starts a second entry. */
+    static final long SLOW_MILLIS = 5;
 
     /** The limits of an entry, in requests and (approximately) bytes. A full entry takes milliseconds to apply. */
     static final int REQUESTS_MAX = 1_024;
@@ -57,6 +61,9 @@ public final class Proposer {
     private volatile boolean tickWanted;
     /** The cluster's initial feature level, to be set by the next entry; 0 for none. */
     private final AtomicInteger foundingLevel = new AtomicInteger();
+
+    /** The cluster time of the latest entry. Only the thread that proposes uses it. */
+    private long proposedMillis;
 
     public Proposer(ReplicatedLog log, ClusterClock clock) {
         this.log = log;
@@ -142,12 +149,21 @@ public final class Proposer {
             if (leading == 0) {
                 refuseAll();
             } else {
-                while (underWay.get() < ENTRIES_MAX && propose(leading)) {
+                while (mayPropose() && propose(leading)) {
                     // as long as there is something to propose
                 }
             }
             seen = rounds.addAndGet(-seen);
         } while (seen != 0);
+    }
+
+    private boolean mayPropose() {
+        int inFlight = underWay.get();
+        if (inFlight >= ENTRIES_MAX) {
+            return false;
+        }
+        boolean isFull = waiting.get() >= REQUESTS_MAX || waitingBytes.get() >= BYTES_MAX;
+        return inFlight == 0 || isFull || clock.now() - proposedMillis >= SLOW_MILLIS;
     }
 
     private void refuseAll() {
@@ -182,6 +198,7 @@ public final class Proposer {
         underWay.incrementAndGet();
         // The clock is read after all requests of the batch were received; clients rely on this order.
         Entry entry = new Entry(clock.now(), requests, founding);
+        proposedMillis = entry.timeMillis();
         log.append(leading, EntryCodec.encode(entry.timeMillis(), encoded, founding), new Batch(entry, sinks));
         return true;
     }

@@ -53,8 +53,9 @@ class ProposerTest {
         proposer.submit(request(SENDER, text), true, sinks.sink());
     }
 
-    /** The oldest entry under way is applied; each of its requests is answered with the entry's time as revision. */
+    /** The oldest entry under way is applied after a while; each of its requests is answered with the entry's time as revision. */
     private void apply() {
+        scheduler.stall(Proposer.SLOW_MILLIS);
         ScriptedLog.Appended next = log.underWay.remove();
         List<Result> results = next.texts().stream()
                 .<Result>map(text -> new Result.Done(new Revision(next.timeMillis())))
@@ -66,6 +67,7 @@ class ProposerTest {
     private void occupy() {
         for (int i = 0; i < Proposer.ENTRIES_MAX; i++) {
             submit("busy");
+            scheduler.stall(Proposer.SLOW_MILLIS);
         }
         assertThat(log.underWay).hasSize(Proposer.ENTRIES_MAX);
     }
@@ -98,6 +100,37 @@ class ProposerTest {
     }
 
     @Test
+    void requestsWaitForAFastEntryAndShareTheNextOne() {
+        lead(1);
+        submit("a");
+        submit("b");
+        submit("c");
+        assertThat(log.all).hasSize(1);
+
+        ((Proposer.Batch) log.underWay.remove().context()).applied(List.of(new Result.Done(new Revision(1))), 1_000);
+
+        assertThat(log.underWay.element().texts()).containsExactly("b", "c");
+    }
+
+    @Test
+    void aRequestDoesNotWaitForAnEntryThatIsAlreadySlow() {
+        lead(1);
+        submit("a");
+        scheduler.stall(Proposer.SLOW_MILLIS);
+        submit("b");
+        assertThat(log.underWay).hasSize(2);
+    }
+
+    @Test
+    void aFullEntryDoesNotWaitForTheEntryBeforeIt() {
+        lead(1);
+        for (int i = 0; i <= Proposer.REQUESTS_MAX; i++) {
+            submit("r" + i);
+        }
+        assertThat(log.underWay).extracting(entry -> entry.texts().size()).containsExactly(1, Proposer.REQUESTS_MAX);
+    }
+
+    @Test
     void requestsThatComeTogetherShareAnEntry() {
         lead(1);
         proposer.gather(() -> {
@@ -123,7 +156,8 @@ class ProposerTest {
                 .singleElement()
                 .satisfies(entry -> assertThat(entry.texts()).containsExactly("a"));
         submit("b");
-        assertThat(log.underWay).hasSize(2);
+        apply();
+        assertThat(log.all).hasSize(2);
     }
 
     @Test
@@ -195,7 +229,7 @@ class ProposerTest {
         submit("a");
         scheduler.stall(30);
         apply();
-        assertThat(log.underWay.getLast().timeMillis()).isEqualTo(1_050);
+        assertThat(log.underWay.getLast().timeMillis()).isEqualTo(1_050 + 3 * Proposer.SLOW_MILLIS);
     }
 
     @Test
@@ -257,7 +291,7 @@ class ProposerTest {
         log.hasRoom = false;
         submit("put");
         assertThat(Sinks.code(sinks.only())).isEqualTo(ErrorCode.RATE_LIMITED);
-        log.underWay.clear();
+        apply();
         makeRoom("close");
         assertThat(log.underWay)
                 .singleElement()
