@@ -52,6 +52,13 @@ collector() {
   fi
 }
 
+# With few cores, Java's compiler takes time from the requests. If it copies less code into callers, a new node reaches its full speed much sooner.
+node_compiler() {
+  if [ -n "$(collector)" ]; then
+    echo "-XX:InlineSmallCode=1000"
+  fi
+}
+
 # The heap of a node: an eighth of the memory, from 256 MB to 1 GB. It has its full size from the start, which saves the time to grow it.
 # The system provides the memory only when it is used.
 node_heap() {
@@ -80,11 +87,29 @@ unless_given() {
   esac
 }
 
-# aot_cache HOME: the file of the AOT cache for the nodes of the package in HOME; see bin/prepare. Its name depends on the JDK and the jars, so that a node
-# never runs cached classes of another version.
-aot_cache() {
-  echo "$1/node-$({ jdk_version && cat "$java" "$1"/lib/whatnot-*.jar && LC_ALL=C ls "$1/lib"; } | cksum | cut -d' ' -f1).aot"
+# sets_archive OPTIONS: whether the user has options for archives of classes. Java refuses to start with these and ours.
+sets_archive() {
+  case "$1 ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}" in
+    *-Xshare* | *-XX:Shared* | *-XX:AOT* | *-XX:DumpLoadedClassList*) return 0 ;;
+    *) return 1 ;;
+  esac
 }
+
+# node_archive HOME: the archive for the nodes of the package in HOME, without its extension; see bin/prepare. Its name depends on the JDK and the jars, so that a node
+# never runs cached classes of another version.
+node_archive() {
+  echo "$1/node-$({ jdk_version && cat "$java" "$1"/lib/whatnot-*.jar && LC_ALL=C ls "$1/lib"; } | cksum | cut -d' ' -f1)"
+}
+
+# client_jars HOME: the class path of the command-line client in the package in HOME. Java opens each jar at its start, so this leaves out those of nodes.
+client_jars() (
+  read -r names <"$1/bin/client-jars.txt" || [ -n "${names:-}" ] || die "The package in $1 is incomplete. Unpack it again."
+  printf '%s' "$1"/lib/whatnot-cli-*.jar
+  IFS=:
+  for name in $names; do
+    printf ':%s/%s' "$1" "$name"
+  done
+)
 
 # exec_node CLASS_PATH ARGUMENT...: this process becomes a node. WHATNOT_NODE_OPTS has more options for Java. $archive_flag can have the option for an
 # archive of classes.
@@ -93,8 +118,8 @@ exec_node() {
   shift
   flags=$(jvm_flags) || exit 1
   # shellcheck disable=SC2046,SC2086 # flags are words
-  exec "$java" $flags $(unless_given "$(node_heap)" "$(collector)" "${WHATNOT_NODE_OPTS:-}") -XX:+ExitOnOutOfMemoryError \
-    -Dio.netty.allocator.type=pooled ${archive_flag:+"$archive_flag"} \
+  exec "$java" $flags $(unless_given "$(node_heap)" "$(collector)" "${WHATNOT_NODE_OPTS:-}") $(node_compiler) -XX:+ExitOnOutOfMemoryError \
+    -Dio.netty.allocator.type=pooled -Dio.netty.leakDetection.level=disabled ${archive_flag:+"$archive_flag"} \
     ${WHATNOT_LOG_CONFIG:+-Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider -Dslf4j.internal.verbosity=WARN "-Dlogback.configurationFile=$WHATNOT_LOG_CONFIG"} \
     ${WHATNOT_NODE_OPTS:-} -cp "$jars" io.whatnot.node.NodeMain "$@"
 }

@@ -9,8 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.logging.Level;
-import java.util.logging.Logger;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -73,9 +72,6 @@ public final class Whatnot {
             CompletionCommand.class,
             ShellCommand.class);
 
-    /** Kept here, for a logger that nobody refers to forgets its level. */
-    private static final Logger GRPC = Logger.getLogger("io.grpc");
-
     private static final int FAILED = 1;
     static final int WRONG_USAGE = 2;
     private static final int INTERRUPTED = 130; // as in shells
@@ -87,10 +83,10 @@ public final class Whatnot {
 
     /** Runs one command. */
     public static void main(String[] arguments) {
-        GRPC.setLevel(Level.OFF); // what is wrong with a connection, the command says in its own words
         if (System.getProperty("org.slf4j.simpleLogger.defaultLogLevel") == null) {
             System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "error");
         }
+        Preloader.start();
         StandardOutput output = new StandardOutput();
         PrintWriter out = new PrintWriter(output, true, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
@@ -204,6 +200,7 @@ public final class Whatnot {
             if (connection.shell != null) {
                 Shell.refuseItsOptions(parsed);
             }
+            Preloader.await();
             return new CommandLine.RunLast().execute(parsed);
         }
 
@@ -225,6 +222,9 @@ public final class Whatnot {
 
         @Override
         public int handleExecutionException(Exception failure, CommandLine command, ParseResult parsed) {
+            if (failure instanceof CompletionException && failure.getCause() instanceof Exception cause) {
+                return handleExecutionException(cause, command, parsed);
+            }
             if (failure instanceof InterruptedException) {
                 return INTERRUPTED; // by Ctrl-C in a shell, whose user knows
             }

@@ -44,11 +44,15 @@ final class PackageTest {
 
     @BeforeAll
     static void unpack() throws Exception {
-        Path servers = Files.createDirectory(folder.resolve("on a server"));
+        unpacked = unpackInto("on a server");
+    }
+
+    private static Path unpackInto(String name) throws Exception {
+        Path servers = Files.createDirectory(folder.resolve(name));
         Path archive = only(Path.of("target"), "whatnot-*.tar.gz").toAbsolutePath();
         assertThat(run(Map.of(), "tar", "-xzf", archive.toString(), "-C", servers.toString()))
                 .isEqualTo(new Ran(DONE, ""));
-        unpacked = only(servers, "whatnot-*");
+        return only(servers, "whatnot-*");
     }
 
     private static Path only(Path parent, String glob) throws IOException {
@@ -84,6 +88,11 @@ final class PackageTest {
             Ran lock =
                     run(SMALL, program("whatnot").toString(), "-c", endpoints.get(0), "lock", "/job", "echo", "held");
             assertThat(lock).isEqualTo(new Ran(DONE, "held\n"));
+            String whatnot = program("whatnot").toString();
+            String version =
+                    run(SMALL, whatnot, "--version").out.replace("whatnot", "").strip();
+            assertThat(run(SMALL, whatnot, "-c", endpoints.get(0), "--timeout", "20", "status").out)
+                    .contains(version);
 
             node.destroy(); // SIGTERM; it reaches the node because the launcher has become Java
             assertThat(node.waitFor(20, TimeUnit.SECONDS)).isTrue();
@@ -115,21 +124,37 @@ final class PackageTest {
     }
 
     @Test
-    void anArchiveOfClassesIsMadeAndUsed() throws Exception {
-        String whatnot = program("whatnot").toString();
-        Ran prepared = run(SMALL, program("prepare").toString());
+    void archivesOfClassesAreMadeAndUsed() throws Exception {
+        Path bin = unpackInto("plain").resolve("bin");
+        Ran prepared = run(SMALL, bin.resolve("prepare").toString());
         assertThat(prepared.code).as(prepared.out).isEqualTo(DONE);
         assertThat(prepared.out).endsWith("Done: commands and nodes start faster now.\n");
-        assertThat(unpacked.resolve("classes.jsa")).isNotEmptyFile();
 
-        Map<String, String> strict =
-                Map.of("WHATNOT_CLI_OPTS", "-Xmx128m -Xshare:on"); // fails if the archive does not fit
+        String options = "-Xmx128m -Xlog:class+load";
+        Map<String, String> verbose = Map.of("WHATNOT_CLI_OPTS", options, "WHATNOT_NODE_OPTS", options);
+        assertThat(run(verbose, bin.resolve("whatnot").toString(), "--version").out)
+                .contains("io.whatnot.cli.Whatnot source: shared objects file");
+        assertThat(run(verbose, bin.resolve("whatnot-node").toString(), "--help").out)
+                .contains("io.whatnot.node.NodeMain source: shared objects file");
+    }
 
-        assertThat(run(strict, whatnot, "--version").out).matches("whatnot .*\n");
+    /** Java 17 ignores the archived classes of jars whose path has a space. */
+    @Test
+    void thePreparationSaysIfJavaDoesNotUseTheArchives() throws Exception {
+        Ran prepared = run(SMALL, program("prepare").toString());
+        assertThat(prepared.code).as(prepared.out).isEqualTo(DONE);
 
-        Map<String, String> verbose = Map.of("WHATNOT_NODE_OPTS", "-Xmx128m -XX:+PrintCommandLineFlags");
-        assertThat(run(verbose, program("whatnot-node").toString(), "--help").out)
-                .containsAnyOf("-XX:SharedArchiveFile=", "-XX:AOTCache=");
+        Map<String, String> verbose = Map.of("WHATNOT_CLI_OPTS", "-Xmx128m -Xlog:class+load");
+        Ran version = run(verbose, program("whatnot").toString(), "--version");
+        assertThat(version.code).isEqualTo(DONE);
+        boolean used = version.out.contains("io.whatnot.cli.Whatnot source: shared objects file");
+        assertThat(prepared.out).contains(used ? "start faster now" : "Move the package");
+    }
+
+    @Test
+    void allJarsOfTheCommandLineClientAreInThePackage() throws Exception {
+        assertThat(Files.readString(unpacked.resolve("bin/client-jars.txt")).split(":", -1))
+                .allSatisfy(jar -> assertThat(unpacked.resolve(jar)).isRegularFile());
     }
 
     @Test
