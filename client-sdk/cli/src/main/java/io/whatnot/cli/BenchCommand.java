@@ -12,6 +12,8 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.Value;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +26,8 @@ import picocli.CommandLine.Option;
         name = "bench",
         mixinStandardHelpOptions = true,
         description = {
-            "Measures the performance of a cluster with the SDK.",
+            "Measures the performance of a cluster with the SDK. The benchmarks use paths below /bench, and"
+                    + " slow down all other clients.",
             "",
             "Every benchmark first warms up until its rate is steady, then measures. It prints a line for each number"
                     + " of workers: operations a second; latency; processor time that an operation takes in this process"
@@ -114,13 +117,16 @@ final class BenchCommand {
 
         private int measure(List<Case> cases, NamespaceManager observer, @Nullable ResultFile file)
                 throws IOException, InterruptedException {
-            ResultTable table = new ResultTable(out(), observer.nodes().size());
+            PrintWriter text = connection().isJson() ? new PrintWriter(Writer.nullWriter()) : out();
+            ResultTable table = new ResultTable(text, observer.nodes().size());
             long failures = 0;
             for (Case each : cases) {
                 try {
                     for (int workers : each.workers) {
                         Measurement measured = Measurement.of(each.workload, workers, observer, warmUp, seconds);
-                        table.add(measured);
+                        if (!isShownAsJson(measured.summary())) {
+                            table.add(measured);
+                        }
                         if (file != null) {
                             file.add(measured);
                         }
@@ -149,6 +155,7 @@ final class BenchCommand {
 
         @Override
         final List<Case> cases(List<Namespace> sessions) {
+            check(!workers.isEmpty(), "--workers needs at least one number");
             for (int count : workers) {
                 check(
                         count >= 1 && count <= WORKERS_MAX,
@@ -260,7 +267,7 @@ final class BenchCommand {
             name = "suite",
             mixinStandardHelpOptions = true,
             description =
-                    "Runs all benchmarks, one after the other, with values of 100 bytes. Takes about four minutes.")
+                    "Runs all benchmarks except storm, one after the other, with values of 100 bytes. Takes about four minutes.")
     static final class Suite extends Benchmark {
         private static final Value VALUE = Value.of(new byte[100], "");
         private static final int WATCHERS = 10;

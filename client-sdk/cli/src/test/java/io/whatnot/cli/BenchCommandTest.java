@@ -2,6 +2,9 @@ package io.whatnot.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.cli.bench.Measurement;
+import io.whatnot.cli.bench.Workload;
+import io.whatnot.client.NamespaceManager;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -9,6 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -89,6 +94,50 @@ final class BenchCommandTest {
                 .containsExactly("client", "leader", "follower", "follower");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"puts", "watches"})
+    void aBenchmarkKeepsTheDataOfOthers(String benchmark) {
+        String path = "/bench/" + benchmark + "/worker0";
+        run("--namespace", "others", "put", path, "mine");
+        Ran ran = run("--namespace", "others", "bench", benchmark, "--workers=1", "--warm-up=0", "--seconds=0.1");
+        assertThat(ran.code).as(ran.toString()).isEqualTo(DONE);
+        assertThat(run("--namespace", "others", "get", path).out).startsWith("mine");
+    }
+
+    @Test
+    void anOperationThatEndsAfterTheMeasurementCountsForTheLatency() throws Exception {
+        Workload stalled = new Workload() {
+            @Override
+            public String name() {
+                return "stalled";
+            }
+
+            @Override
+            public CompletableFuture<Long> operate(int worker) {
+                return new CompletableFuture<Long>()
+                        .completeOnTimeout(TimeUnit.SECONDS.toNanos(2), 2, TimeUnit.SECONDS);
+            }
+        };
+        try (NamespaceManager observer = NamespaceManager.builder().connect(cluster.endpoints())) {
+            assertThat(Measurement.of(stalled, 1, observer, 0, 0.1).latencyMillis(99))
+                    .isGreaterThan(1_900);
+        }
+    }
+
+    @Test
+    void theResultsInJsonHaveNamedFigures() {
+        Ran ran = run("bench", "puts", "--workers=2", "--warm-up=0", "--seconds=0.1", "--output=json");
+        assertThat(ran.out)
+                .hasLineCount(1)
+                .startsWith("{\"benchmark\":\"puts\",\"workers\":2,\"operationsPerSecond\":");
+    }
+
+    @Test
+    void aRefusalOfTheClusterIsReportedInOneLine() {
+        Ran ran = run("bench", "puts", "--workers=1", "--value-size=100000");
+        assertThat(ran.err).hasLineCount(1).contains("has 100000 bytes");
+    }
+
     @Test
     void theSuiteRunsEveryBenchmark() {
         Ran ran = run("bench", "suite", "--warm-up", "0", "--seconds", "0.2");
@@ -102,6 +151,7 @@ final class BenchCommandTest {
             delimiter = '|',
             value = {
                 "locks     | --workers=0,1        | --workers has 0, but each number must be from 1 to 10000",
+                "locks     | --workers=,          | --workers needs at least one number",
                 "locks     | --clients=0          | --clients is 0, but must be from 1 to 1000",
                 "locks     | --seconds=0          | --seconds is 0.0, but must be more than 0",
                 "contended | --warm-up=-1         | --warm-up is -1.0, but can't be negative; 0 measures at once",

@@ -6,7 +6,9 @@ import io.whatnot.core.time.ProcessUsage;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -20,7 +22,8 @@ import org.HdrHistogram.Histogram;
  * @param workers that took part
  * @param warmUp the time before
  * @param seconds how long it was measured
- * @param latency of the operations that succeeded, in nanoseconds
+ * @param operations how many succeeded in that time
+ * @param latency in nanoseconds, of these operations and of those still running at the end, which may be the slowest
  * @param failures how many operations failed, those during the warm-up too
  * @param firstFailure what the first of them was told
  * @param operationsMin of the worker that did the fewest operations
@@ -34,6 +37,7 @@ public record Measurement(
         int workers,
         WarmUp warmUp,
         double seconds,
+        long operations,
         Histogram latency,
         long failures,
         Optional<String> firstFailure,
@@ -65,18 +69,19 @@ public record Measurement(
 
             TimeUnit.NANOSECONDS.sleep((long) (seconds * 1e9));
 
-            Histogram latency = loop.takeLatency();
             double measured = (System.nanoTime() - begin) / 1e9;
             long[] done = loop.done();
             Arrays.setAll(done, worker -> done[worker] - doneBefore[worker]);
             ProcessUsage after = ProcessUsage.now();
-            List<NodeStatus> nodesAfter = observer.nodes();
             loop.stop();
+            Histogram latency = loop.takeLatency();
+            List<NodeStatus> nodesAfter = observer.nodes();
             return new Measurement(
                     workload.name(),
                     workers,
                     warmUp,
                     measured,
+                    Arrays.stream(done).sum(),
                     latency,
                     loop.failures(),
                     Optional.ofNullable(loop.firstFailure()),
@@ -109,9 +114,19 @@ public record Measurement(
         return List.copyOf(costs);
     }
 
-    /** How many operations succeeded. */
-    public long operations() {
-        return latency.getTotalCount();
+    /** The main figures by name, for programs. */
+    public Map<String, Object> summary() {
+        Map<String, Object> figures = new LinkedHashMap<>();
+        figures.put("benchmark", workload);
+        figures.put("workers", workers);
+        figures.put("operationsPerSecond", Math.round(rate()));
+        figures.put("p50Micros", Math.round(latencyMillis(50) * 1000));
+        figures.put("p99Micros", Math.round(latencyMillis(99) * 1000));
+        figures.put("p999Micros", Math.round(latencyMillis(99.9) * 1000));
+        figures.put("steady", warmUp.steady());
+        figures.put("errors", failures);
+        figures.put("firstError", firstFailure);
+        return figures;
     }
 
     /** Operations a second. */

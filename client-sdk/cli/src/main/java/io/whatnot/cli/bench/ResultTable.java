@@ -55,8 +55,8 @@ public final class ResultTable {
     /** Prints what has to be known to read the lines above. */
     public void end() {
         if (unsteady) {
-            out.println("* The rate was still rising when the warm-up reached its limit: repeat the benchmark, or raise"
-                    + " --warm-up.");
+            out.println(
+                    "* The warm-up ended before the rate was steady: repeat the benchmark, or raise" + " --warm-up.");
         }
         out.flush();
     }
@@ -69,8 +69,9 @@ public final class ResultTable {
         out.flush();
     }
 
-    private static String cpu(Measurement measured, int node) {
-        return node < measured.nodes().size()
+    private static String cpu(Measurement measured, int column) {
+        int node = measured.nodes().stream().anyMatch(NodeCost::isLeader) ? column : column - 1;
+        return node >= 0 && node < measured.nodes().size()
                 ? perOperation(measured, measured.nodes().get(node).cpuMicros())
                 : "-";
     }

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * from sending the write until the last watcher has the event.
  */
 public final class Watches implements Workload {
-    private static final String FOLDER = "/bench/watches";
+    private static final String FOLDER = Workloads.folder("watches");
 
     private final List<Namespace> sessions;
     private final Value value;

@@ -4,12 +4,20 @@ import io.whatnot.client.Consistency;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.Put;
 import io.whatnot.core.model.Value;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The workloads there are. Each spreads its workers over the sessions of the given namespaces. */
 public final class Workloads {
+    private static final String RUN = Integer.toHexString(new SecureRandom().nextInt());
+
     private Workloads() {}
+
+    /** The folder of a workload. Its name has a random part, so that a benchmark never changes or deletes the data of others. */
+    static String folder(String workload) {
+        return "/bench/" + workload + "-" + RUN;
+    }
 
     /** Each worker locks and unlocks a path of its own. Latency is that of the lock. */
     public static Workload locks(List<Namespace> sessions) {
@@ -21,7 +29,7 @@ public final class Workloads {
 
             @Override
             public CompletableFuture<Long> operate(int worker) {
-                return lock(session(sessions, worker), "/bench/locks/worker" + worker);
+                return lock(session(sessions, worker), folder("locks") + "/worker" + worker);
             }
         };
     }
@@ -36,7 +44,7 @@ public final class Workloads {
 
             @Override
             public CompletableFuture<Long> operate(int worker) {
-                return lock(session(sessions, worker), "/bench/contended");
+                return lock(session(sessions, worker), folder("contended"));
             }
         };
     }
@@ -123,7 +131,7 @@ public final class Workloads {
         }
 
         String path(int worker) {
-            return "/bench/" + name + "/worker" + worker;
+            return folder(name) + "/worker" + worker;
         }
 
         CompletableFuture<Long> put(int worker) {
@@ -142,7 +150,7 @@ public final class Workloads {
 
         @Override
         public void cleanUp() throws InterruptedException {
-            sessions.get(0).deleteTree("/bench/" + name);
+            sessions.get(0).deleteTree(folder(name));
         }
     }
 }
