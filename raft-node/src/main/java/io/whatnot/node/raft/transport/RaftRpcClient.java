@@ -29,6 +29,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The client for the Raft servers of other nodes. It has three streams to each node: for entries, in order; for
@@ -36,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * failure.
  */
 public final class RaftRpcClient implements RpcClient {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftRpcClient.class);
+
     private static final long NOTICE_MILLIS = 1_000;
 
     /** Two channels to each node: one for heartbeats and votes, and one for all other messages. */
@@ -130,26 +134,27 @@ public final class RaftRpcClient implements RpcClient {
         if (stopped) {
             throw new RemotingException("this node is stopping");
         }
+        String lane = lane(message);
         RaftStream.ResponseHandler answer = answering(callback, mine.logOnDisk());
         if (message instanceof RequestVoteRequest vote && !vote.getPreVote()) {
             answer = votes(mine).standing(to, vote.getTerm(), answer);
         }
         CommitNotices notices = mine.notices();
         if (notices != null && message instanceof AppendEntriesRequest append && append.getEntriesCount() > 0) {
-            answer = noting(notices, to, append, answer);
+            answer = noting(notices, endpoint, to, append, answer);
         }
-        send(lane(message), to, message, answer, timeoutMs);
-    }
-
-    private void send(String lane, String to, Message message, RaftStream.ResponseHandler answer, long timeoutMillis) {
-        long deadlineNanos = scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-        stream(lane, to, Objects.requireNonNull(options)).send(message, answer, deadlineNanos);
+        long deadlineNanos = scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        stream(lane, to, mine).send(message, answer, deadlineNanos);
         sweepAt(deadlineNanos);
     }
 
     private RaftStream.ResponseHandler noting(
-            CommitNotices notices, String to, AppendEntriesRequest request, RaftStream.ResponseHandler answer) {
-        notices.appending(to, request, notice -> notice(to, notice));
+            CommitNotices notices,
+            Endpoint endpoint,
+            String to,
+            AppendEntriesRequest request,
+            RaftStream.ResponseHandler answer) {
+        notices.appending(to, request, notice -> notice(endpoint, notice));
         return (result, failure) -> {
             answer.complete(result, failure);
             if (result instanceof AppendEntriesResponse appended && appended.getSuccess()) {
@@ -158,13 +163,12 @@ public final class RaftRpcClient implements RpcClient {
         };
     }
 
-    /**
-     * Sends a commit notice and ignores the result: JRaft's next heartbeat carries the same information. It uses the
-     * stream for entries, which the follower handles without waking another thread.
-     */
-    private void notice(String to, AppendEntriesRequest notice) {
-        if (!stopped) {
-            send(RaftStream.LOG_LANE, to, notice, (result, failure) -> {}, NOTICE_MILLIS);
+    /** Sends a commit notice and ignores the result: JRaft's next heartbeat carries the same information. */
+    private void notice(Endpoint endpoint, AppendEntriesRequest notice) {
+        try {
+            invokeAsync(endpoint, notice, new InvokeContext(), (result, failure) -> {}, NOTICE_MILLIS);
+        } catch (RemotingException e) {
+            LOG.debug("{} could not be notified that entry {} is committed", endpoint, notice.getCommittedIndex(), e);
         }
     }
 
