@@ -280,7 +280,7 @@ final class LogStateMachine extends StateMachineAdapter {
         if (due && appliedIndex > snapshotIndex && snapshotUnderWay.compareAndSet(false, true)) {
             long index = appliedIndex;
             long begun = System.nanoTime();
-            node.snapshot(status -> {
+            Closure done = status -> {
                 if (status.isOk()) {
                     snapshotMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
                     snapshotCount.incrementAndGet();
@@ -290,7 +290,9 @@ final class LogStateMachine extends StateMachineAdapter {
                     LOG.warn("the snapshot failed: {}", status.getErrorMsg());
                 }
                 snapshotUnderWay.set(false);
-            });
+            };
+            // JRaft adds a task to the queue of the apply thread. If that is full, this thread would wait for itself.
+            snapshots.execute(() -> node.snapshot(done));
         }
     }
 

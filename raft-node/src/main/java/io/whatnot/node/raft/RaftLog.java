@@ -72,6 +72,9 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     /** Heartbeats are most of an idle cluster's work. A follower starts an election only after missing this many. */
     private static final int HEARTBEATS_IN_ELECTION_TIMEOUT = 5;
 
+    /** The size of JRaft's queues. A thread that adds to a full queue waits. */
+    static final int QUEUE_SIZE = 4_096;
+
     private static final int RPC_THREADS = 8;
     private static final long TRANSFER_MILLIS = 2_000;
     private static final long HAND_OVER_POLL_MILLIS = 2;
@@ -371,7 +374,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
         raftOptions.setMaxElectionDelayMs(options.electionDelayMillisMax());
         raftOptions.setElectionHeartbeatFactor(HEARTBEATS_IN_ELECTION_TIMEOUT);
         raftOptions.setSync(folder.isOnDisk()); // of log and snapshots; the metadata is synced in any case
-        raftOptions.setDisruptorBufferSize(4_096);
+        raftOptions.setDisruptorBufferSize(QUEUE_SIZE);
         raftOptions.setMaxReplicatorInflightMsgs(64);
         raftOptions.setMaxBodySize(256 << 10);
         raftOptions.setReadOnlyOptions(ReadOnlyOption.ReadOnlySafe);

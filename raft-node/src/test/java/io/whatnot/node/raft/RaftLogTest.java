@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -51,6 +52,7 @@ final class RaftLogTest {
 
     private final List<RaftLog> logs = new ArrayList<>();
     private boolean onDisk;
+    private long snapshotBytes = 64 << 20;
 
     @AfterEach
     void close() {
@@ -60,11 +62,13 @@ final class RaftLogTest {
     /** Is told what happens. */
     private static final class Told implements ReplicatedLog.Listener {
         final List<String> applied = new CopyOnWriteArrayList<>();
+        volatile CompletableFuture<Boolean> mayApply = CompletableFuture.completedFuture(true);
         volatile long term;
         volatile ReplicatedLog.@Nullable Reforming reforming;
 
         @Override
         public void applied(long index, ByteString entry, ReplicatedLog.@Nullable Context context) {
+            mayApply.join();
             applied.add(entry.toStringUtf8());
         }
 
@@ -115,7 +119,7 @@ final class RaftLogTest {
                         200,
                         50,
                         100_000,
-                        64 << 20,
+                        snapshotBytes,
                         256 << 20,
                         onDisk,
                         100_000,
@@ -158,6 +162,34 @@ final class RaftLogTest {
         assertThat(log.role()).isEqualTo("leader");
         assertThat(log.term()).isEqualTo(told.term);
         assertThat(log.hasRoom()).isTrue();
+    }
+
+    @Test
+    void aNodeThatIsFarBehindWhenASnapshotIsDueGoesOnApplying() throws IOException {
+        snapshotBytes = 1 << 16;
+        RaftLog log = open("shop", "n1");
+        Told told = start(log);
+        awaitLeading(told);
+        log.append(told.term, new byte[1], () -> {});
+        await().until(() -> told.applied.size() == 1);
+        told.applied.clear();
+        told.mayApply = new CompletableFuture<>();
+        try {
+            // Entries that are committed one by one take one place each in the queue of the apply thread.
+            for (int i = 0; i < RaftLog.QUEUE_SIZE; i++) {
+                long last = log.entries().getLastLogIndex();
+                log.append(told.term, new byte[100], () -> {});
+                while (log.entries().getLastLogIndex() == last
+                        && !Thread.currentThread().isInterrupted()) {
+                    LockSupport.parkNanos(10_000);
+                }
+            }
+        } finally {
+            told.mayApply.complete(true);
+        }
+
+        await().atMost(Duration.ofSeconds(20)).until(() -> told.applied.size() == RaftLog.QUEUE_SIZE);
+        await().atMost(Duration.ofSeconds(20)).until(() -> log.counters().getOrDefault("snapshots", 0L) > 0);
     }
 
     @Test
