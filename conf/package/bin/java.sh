@@ -52,13 +52,6 @@ collector() {
   fi
 }
 
-# With few cores, Java's compiler takes time from the requests. If it copies less code into callers, a new node reaches its full speed much sooner.
-node_compiler() {
-  if [ -n "$(collector)" ]; then
-    echo "-XX:InlineSmallCode=1000"
-  fi
-}
-
 # The heap of a node: an eighth of the memory, from 256 MB to 1 GB. It has its full size from the start, which saves the time to grow it.
 # The system provides the memory only when it is used.
 node_heap() {
@@ -118,7 +111,7 @@ exec_node() {
   shift
   flags=$(jvm_flags) || exit 1
   # shellcheck disable=SC2046,SC2086 # flags are words
-  exec "$java" $flags $(unless_given "$(node_heap)" "$(collector)" "${WHATNOT_NODE_OPTS:-}") $(node_compiler) -XX:+ExitOnOutOfMemoryError \
+  exec "$java" $flags $(unless_given "$(node_heap)" "$(collector)" "${WHATNOT_NODE_OPTS:-}") -XX:+ExitOnOutOfMemoryError \
     -Dio.netty.allocator.type=pooled -Dio.netty.leakDetection.level=disabled ${archive_flag:+"$archive_flag"} \
     ${WHATNOT_LOG_CONFIG:+-Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider -Dslf4j.internal.verbosity=WARN "-Dlogback.configurationFile=$WHATNOT_LOG_CONFIG"} \
     ${WHATNOT_NODE_OPTS:-} -cp "$jars" io.whatnot.node.NodeMain "$@"
