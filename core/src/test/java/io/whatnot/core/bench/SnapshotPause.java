@@ -19,7 +19,10 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class SnapshotPause {
     private static final int ROUNDS = 7;
 
-    private final Load load = new Load(Load.Kind.MIXED, 1_000_000);
+    /** With their folders, these are just below the million elements that a namespace may have. */
+    private static final int VALUES = 980_000;
+
+    private final Load load = new Load(Load.Kind.MIXED, VALUES);
     private final AtomicReference<State> latest = new AtomicReference<>();
     private long lastNanos;
     private long longestNanos;
