@@ -41,5 +41,7 @@
   <logger name="com.alipay.sofa.jraft.core.NodeImpl" level="off"/>
   <logger name="io.grpc" level="warn"/>
   <logger name="io.netty" level="warn"/>
+  <!-- It warns of some damaged TLS handshakes with a stack trace, so a stranger could fill the log. -->
+  <logger name="io.netty.channel.AbstractChannelHandlerContext" level="error"/>
   <logger name="io.scalecube" level="error"/>
 </configuration>

@@ -172,6 +172,8 @@ public final class NodeMain {
         set("log.io.grpc", "warn");
         set("log.io.scalecube", "error"); // it warns of each node that does not answer at once
         set("log.io.netty", "warn");
+        // It warns of some damaged TLS handshakes with a stack trace, so a stranger could fill the log.
+        set("log.io.netty.channel.AbstractChannelHandlerContext", "error");
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
     }

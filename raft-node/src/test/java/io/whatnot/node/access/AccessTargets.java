@@ -32,6 +32,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
 import java.util.Objects;
@@ -205,6 +206,15 @@ public final class AccessTargets {
             }
         } catch (SSLException refused) {
             require(!String.valueOf(refused.getMessage()).isBlank(), "refused without a word");
+        } catch (ClassCastException e) {
+            // A bug of the JDK, if a client sends a HelloRequest. DamagedHandshakesClusterTest shows that it does no
+            // harm.
+            // The JVM leaves out the stack trace of an exception that it has often thrown at the same place.
+            if (e.getStackTrace().length > 0
+                    && Arrays.stream(e.getStackTrace())
+                            .noneMatch(at -> at.getClassName().startsWith("sun.security.ssl.HelloRequest"))) {
+                throw e;
+            }
         }
     }
 
