@@ -125,7 +125,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         this.machine = new NamespaceStateMachine(Settings.DEFAULT, options.levelMax);
         ClusterClock clock = new ClusterClock(scheduler, options.electionTimeoutMillis);
         HeldStates heldStates = new HeldStates(scheduler);
-        this.proposer = new Proposer(log, clock);
+        this.proposer = new Proposer(log, clock, scheduler);
         this.activation = new LeaderActivation(machine, log, scheduler, this::serve);
         this.ticker = new ClusterTicker(clock, proposer, scheduler);
         this.levelCoordinator =

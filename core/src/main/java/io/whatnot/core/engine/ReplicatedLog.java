@@ -39,6 +39,11 @@ public interface ReplicatedLog extends AutoCloseable {
     /** Whether the log has room for more entries. If not, only priority requests should be appended. */
     boolean hasRoom();
 
+    /** Whether entries go over a network. An entry is then so expensive that it can be worth waiting for more requests. */
+    default boolean usesNetwork() {
+        return false;
+    }
+
     /**
      * Records on this node's disk that a ttl of this length may be in use, so that a re-forming cluster waits that
      * long. Never blocks.

@@ -50,6 +50,7 @@ public final class ScriptedLog implements ReplicatedLog {
     public final Deque<Consumer<List<NodeLevel>>> askers = new ArrayDeque<>();
 
     public boolean hasRoom = true;
+    public boolean network;
     public Memory memory = Memory.UNKNOWN;
     boolean closed;
     private @Nullable Listener listener;
@@ -109,6 +110,11 @@ public final class ScriptedLog implements ReplicatedLog {
     @Override
     public Memory memory() {
         return memory;
+    }
+
+    @Override
+    public boolean usesNetwork() {
+        return network;
     }
 
     @Override

@@ -398,6 +398,11 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     }
 
     @Override
+    public boolean usesNetwork() {
+        return true;
+    }
+
+    @Override
     public void readIndex(ReadIndexCallback callback) {
         Node running = node;
         if (running == null) {

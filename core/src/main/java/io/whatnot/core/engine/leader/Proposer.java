@@ -9,6 +9,7 @@ import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.protocol.EntryCodec;
+import io.whatnot.core.time.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,11 +20,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Appends requests to the log on the leader. Requests that arrive while earlier entries are in flight are batched into
- * one entry, stamped with cluster time. If no entry is in flight, a request is appended immediately.
+ * one entry, stamped with cluster time. On a quiet cluster, a request is appended immediately.
  *
  * <p>An entry costs about as much as twenty requests, because it wakes about twenty threads on three nodes. The
  * proposer therefore keeps few, large entries in flight: the higher the load, the less each request costs. As in
- * Nagle's algorithm (RFC 896), a second entry starts only if it is full, or if the first one is slow.
+ * Nagle's algorithm (RFC 896), a second entry starts only if it is full, or if the first one is slow. {@link Linger} can delay
+ * an entry for a moment, so that busy clients share it.
  *
  * <p>Priority requests (heartbeats, releases, cancels, closes) go first and are never refused. Other requests are
  * refused when the queue is full. Sessions take turns, so a busy session does not delay the others.
@@ -51,6 +53,8 @@ public final class Proposer {
 
     private final ReplicatedLog log;
     private final ClusterClock clock;
+    private final Scheduler scheduler;
+    private final Linger linger;
     private final FairQueue<Submission> first = new FairQueue<>();
     private final FairQueue<Submission> others = new FairQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
@@ -65,9 +69,11 @@ public final class Proposer {
     /** The cluster time of the latest entry. Only the thread that proposes uses it. */
     private long proposedMillis;
 
-    public Proposer(ReplicatedLog log, ClusterClock clock) {
+    public Proposer(ReplicatedLog log, ClusterClock clock, Scheduler scheduler) {
         this.log = log;
         this.clock = clock;
+        this.scheduler = scheduler;
+        this.linger = new Linger(scheduler, this::drain);
     }
 
     /** This node leads from now on. */
@@ -162,8 +168,10 @@ public final class Proposer {
         if (inFlight >= ENTRIES_MAX) {
             return false;
         }
-        boolean isFull = waiting.get() >= REQUESTS_MAX || waitingBytes.get() >= BYTES_MAX;
-        return inFlight == 0 || isFull || clock.now() - proposedMillis >= SLOW_MILLIS;
+        if (waiting.get() >= REQUESTS_MAX || waitingBytes.get() >= BYTES_MAX) {
+            return true;
+        }
+        return inFlight == 0 ? !linger.shouldWait(waiting.get()) : clock.now() - proposedMillis >= SLOW_MILLIS;
     }
 
     private void refuseAll() {
@@ -219,7 +227,7 @@ public final class Proposer {
     public final class Batch implements ReplicatedLog.Context {
         private final Entry entry;
         private final List<Answer.Sink> sinks;
-        private final long madeNanos = System.nanoTime();
+        private final long madeNanos = scheduler.nanoTime();
         /** The number of requests answered so far. */
         private int answered;
 
@@ -237,11 +245,14 @@ public final class Proposer {
 
         /** The time since this batch was created. */
         public long ageNanos() {
-            return System.nanoTime() - madeNanos;
+            return scheduler.nanoTime() - madeNanos;
         }
 
         /** The entry was applied here. */
         public void applied(List<Result> results, long timeMillis) {
+            if (log.usesNetwork()) {
+                linger.entryApplied(sinks.size(), waiting.get(), ageNanos());
+            }
             for (; answered < sinks.size(); answered++) {
                 sinks.get(answered).answer(new Answer(results.get(answered), timeMillis, false));
             }

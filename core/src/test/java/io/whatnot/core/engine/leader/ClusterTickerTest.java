@@ -15,7 +15,7 @@ class ClusterTickerTest {
     private final VirtualScheduler scheduler = new VirtualScheduler();
     private final ClusterClock clock = new ClusterClock(scheduler, 500);
     private final ScriptedLog log = new ScriptedLog();
-    private final Proposer proposer = new Proposer(log, clock);
+    private final Proposer proposer = new Proposer(log, clock, scheduler);
     private final ClusterTicker ticker = new ClusterTicker(clock, proposer, scheduler);
 
     /** The oldest entry under way is applied, and the next deadline is then. */

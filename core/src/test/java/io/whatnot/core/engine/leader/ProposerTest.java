@@ -30,7 +30,7 @@ class ProposerTest {
     private final VirtualScheduler scheduler = new VirtualScheduler();
     private final ClusterClock clock = new ClusterClock(scheduler, 500);
     private final ScriptedLog log = new ScriptedLog();
-    private final Proposer proposer = new Proposer(log, clock);
+    private final Proposer proposer = new Proposer(log, clock, scheduler);
     private final Sinks sinks = new Sinks();
 
     private void lead(long term) {
@@ -110,6 +110,39 @@ class ProposerTest {
         ((Proposer.Batch) log.underWay.remove().context()).applied(List.of(new Result.Done(new Revision(1))), 1_000);
 
         assertThat(log.underWay.element().texts()).containsExactly("b", "c");
+    }
+
+    /** Request "b" waits for the client of "a", which has just got its answer. */
+    private void linger() {
+        log.network = true;
+        lead(1);
+        submit("a");
+        submit("b");
+        apply();
+        assertThat(log.underWay).isEmpty();
+    }
+
+    @Test
+    void clientsThatWouldTakeTurnsShareAnEntry() {
+        linger();
+        submit("a again");
+        assertThat(log.underWay.element().texts()).containsExactly("b", "a again");
+    }
+
+    @Test
+    void aRequestWaitsOnlyAMomentForAClientThatSendsNoMore() {
+        linger();
+        scheduler.pass(Linger.WAIT_MILLIS_MAX);
+        assertThat(log.underWay.element().texts()).containsExactly("b");
+    }
+
+    @Test
+    void aRequestThatWaitsForOtherClientsIsRefusedWhenLeadershipEnds() {
+        linger();
+        proposer.stop();
+        assertThat(Sinks.code(sinks.answers.get(1))).isEqualTo(ErrorCode.UNAVAILABLE);
+        scheduler.pass(Linger.WAIT_MILLIS_MAX);
+        assertThat(log.underWay).isEmpty();
     }
 
     @Test
@@ -416,7 +449,7 @@ class ProposerTest {
                 }
             }
         };
-        Proposer concurrent = new Proposer(slow, clock);
+        Proposer concurrent = new Proposer(slow, clock, scheduler);
         concurrent.start(1);
         Thread applier = new Thread(() -> {
             while (applied.get() < threads * each) {

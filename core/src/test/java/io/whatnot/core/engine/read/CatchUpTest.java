@@ -28,7 +28,7 @@ final class CatchUpTest {
             node.log,
             new ClusterTicker(
                     new ClusterClock(node.scheduler, 500),
-                    new Proposer(node.log, new ClusterClock(node.scheduler, 500)),
+                    new Proposer(node.log, new ClusterClock(node.scheduler, 500), node.scheduler),
                     node.scheduler),
             new ClusterClock(node.scheduler, 500),
             node.heldStates,

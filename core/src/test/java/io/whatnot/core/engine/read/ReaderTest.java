@@ -27,7 +27,7 @@ class ReaderTest {
     private final VirtualScheduler scheduler = node.scheduler;
     private final ScriptedLog log = node.log;
     private final ClusterClock clock = new ClusterClock(scheduler, 500);
-    private final ClusterTicker ticker = new ClusterTicker(clock, new Proposer(log, clock), scheduler);
+    private final ClusterTicker ticker = new ClusterTicker(clock, new Proposer(log, clock, scheduler), scheduler);
     private final Reader reader = new Reader(
             node.machine, log, ticker, clock, node.heldStates, node.catchUp, new AccessGate(), Runnable::run);
     private final Sinks sinks = new Sinks();

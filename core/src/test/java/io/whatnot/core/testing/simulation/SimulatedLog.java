@@ -394,6 +394,11 @@ public final class SimulatedLog {
         }
 
         @Override
+        public boolean usesNetwork() {
+            return true;
+        }
+
+        @Override
         public void readIndex(ReadIndexCallback callback) {
             boolean deposed = toldTerm != 0 && (leader != this || toldTerm != term);
             process.after(MILLI / 10 + chance.nextLong(2 * MILLI), () -> {
