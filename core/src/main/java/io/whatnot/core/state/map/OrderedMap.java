@@ -311,15 +311,20 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
         if (key instanceof Long number && order == EMPTY.order) {
             return searchNumber(node, number, from);
         }
+        @SuppressWarnings(
+                "unchecked") // empty() takes only such keys. Calling them directly saves a cast and a call in each
+        // step.
+        Comparable<K> natural = order == EMPTY.order ? (Comparable<K>) key : null;
         int low = from;
         int high = node.count;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            int compared = order.compare(key(node, middle), key);
+            int compared =
+                    natural != null ? natural.compareTo(key(node, middle)) : order.compare(key, key(node, middle));
             if (compared == 0) {
                 return middle;
             }
-            if (compared < 0) {
+            if (compared > 0) {
                 low = middle + 1;
             } else {
                 high = middle;
