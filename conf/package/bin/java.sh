@@ -45,11 +45,24 @@ jvm_flags() {
   fi
 }
 
+has_few_cores() {
+  [ "$(nproc 2>/dev/null || echo 4)" -lt 4 ]
+}
+
 # With few cores, the threads of the concurrent collector (G1) slow down the others.
 collector() {
-  if [ "$(nproc 2>/dev/null || echo 4)" -lt 4 ]; then
+  if has_few_cores; then
     echo "-XX:+UseSerialGC"
   fi
+}
+
+# compiler_limits OPTIONS: with few cores, Java's compiler takes them away from a new node for most of a minute. With these limits it
+# ends sooner. They are left out if the user's options set one of them.
+compiler_limits() {
+  case "$1 ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}" in
+    *InlineSmallCode=* | *FreqInlineSize=* | *LoopOptsCount=*) ;;
+    *) ! has_few_cores || echo "-XX:InlineSmallCode=1000 -XX:FreqInlineSize=200 -XX:LoopOptsCount=5" ;;
+  esac
 }
 
 # The heap of a node: an eighth of the memory, from 256 MB to 1 GB. It has its full size from the start, which saves the time to grow it.
@@ -111,7 +124,7 @@ exec_node() {
   shift
   flags=$(jvm_flags) || exit 1
   # shellcheck disable=SC2046,SC2086 # flags are words
-  exec "$java" $flags $(unless_given "$(node_heap)" "$(collector)" "${WHATNOT_NODE_OPTS:-}") -XX:+ExitOnOutOfMemoryError \
+  exec "$java" $flags $(unless_given "$(node_heap)" "$(collector)" "${WHATNOT_NODE_OPTS:-}") $(compiler_limits "${WHATNOT_NODE_OPTS:-}") -XX:+ExitOnOutOfMemoryError \
     -Dio.netty.allocator.type=pooled -Dio.netty.leakDetection.level=disabled ${archive_flag:+"$archive_flag"} \
     ${WHATNOT_LOG_CONFIG:+-Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider -Dslf4j.internal.verbosity=WARN "-Dlogback.configurationFile=$WHATNOT_LOG_CONFIG"} \
     ${WHATNOT_NODE_OPTS:-} -cp "$jars" io.whatnot.node.NodeMain "$@"
@@ -131,5 +144,5 @@ exec_client() {
   # shellcheck disable=SC2046,SC2086 # flags are words
   exec "$java" $flags $(unless_given -Xmx512m -XX:+UseSerialGC "${WHATNOT_CLI_OPTS:-}") $compiler \
     ${class_archive:+-Xlog:disable "-Xlog:all=error,cds*=off:stderr" "-XX:SharedArchiveFile=$class_archive"} \
-    -Dio.netty.allocator.type=pooled -Dio.netty.jfr.enabled=false ${WHATNOT_CLI_OPTS:-} -cp "$jars" io.whatnot.cli.Whatnot "$@"
+    -Dio.netty.allocator.type=pooled -Dio.netty.jfr.enabled=false -Dio.netty.transport.noNative=true ${WHATNOT_CLI_OPTS:-} -cp "$jars" io.whatnot.cli.Whatnot "$@"
 }

@@ -244,6 +244,19 @@ final class PackageTest {
                 .contains(" -Xmx", " -Da=b ");
     }
 
+    @Test
+    void theCompilerIsLimitedOnlyWithFewCoresAndIfTheUserSetsNoLimit() throws Exception {
+        String java = javaThatSays("    java.specification.version = 17").toString();
+        String node = program("whatnot-node").toString();
+        String cores = "OMP_NUM_THREADS"; // nproc prints this variable if it is set
+
+        assertThat(run(Map.of("JAVA_HOME", java, cores, "2"), node).out).contains("FreqInlineSize");
+        assertThat(run(Map.of("JAVA_HOME", java, cores, "4"), node).out).doesNotContain("FreqInlineSize");
+        assertThat(run(Map.of("JAVA_HOME", java, cores, "2", "WHATNOT_NODE_OPTS", "-XX:InlineSmallCode=2500"), node)
+                        .out)
+                .doesNotContain("FreqInlineSize");
+    }
+
     /** A home of Java whose program prints this line and its arguments. */
     private static Path javaThatSays(String line) throws IOException {
         Path home = Files.createTempDirectory(folder, "java");
