@@ -3,14 +3,15 @@ package io.whatnot.node.net;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.ServerChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +45,8 @@ public final class BoundedListener implements AutoCloseable {
     private final Map<InetAddress, Integer> byAddress = new ConcurrentHashMap<>();
 
     private final AtomicLong warnNanos = new AtomicLong(System.nanoTime() - WARN_NANOS);
+    private final Sockets sockets = Sockets.available();
+    private final ChannelFactory<ServerChannel> serverChannels = this::serverChannel;
     private final EventLoopGroup acceptors;
     private final EventLoopGroup workers;
 
@@ -55,19 +58,18 @@ public final class BoundedListener implements AutoCloseable {
      * @param connectionsMaxOfAddress the most from one address
      * @param refused called for each connection that is over the limit
      */
-    @SuppressWarnings("deprecation") // Spring Boot 3 brings Netty 4.1, which has only NioEventLoopGroup
     public BoundedListener(String whose, int connectionsMax, int connectionsMaxOfAddress, Runnable refused) {
         this.whose = whose;
         this.connectionsMaxOfAddress = connectionsMaxOfAddress;
         this.connectionsMax = connectionsMax;
         this.refused = refused;
-        this.acceptors = new NioEventLoopGroup(1, new DefaultThreadFactory("whatnot-" + whose + "-accept", true));
-        this.workers = new NioEventLoopGroup(0, new DefaultThreadFactory("whatnot-" + whose + "-io", true));
+        this.acceptors = sockets.eventLoops(1, new DefaultThreadFactory("whatnot-" + whose + "-accept", true));
+        this.workers = sockets.eventLoops(0, new DefaultThreadFactory("whatnot-" + whose + "-io", true));
     }
 
     /** Makes a gRPC server use this listener and ping idle connections. */
     public NettyServerBuilder listen(NettyServerBuilder server) {
-        return server.channelFactory(Acceptor::new)
+        return server.channelFactory(serverChannels)
                 .bossEventLoopGroup(acceptors)
                 .workerEventLoopGroup(workers)
                 .handshakeTimeout(HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS)
@@ -79,7 +81,7 @@ public final class BoundedListener implements AutoCloseable {
 
     /** A Netty server that uses this listener, for protocols other than gRPC. */
     public ServerBootstrap bootstrap() {
-        return new ServerBootstrap().channelFactory(Acceptor::new).group(acceptors, workers);
+        return new ServerBootstrap().channelFactory(serverChannels).group(acceptors, workers);
     }
 
     /** How many connections there are. */
@@ -138,18 +140,19 @@ public final class BoundedListener implements AutoCloseable {
         byAddress.computeIfPresent(address, (same, count) -> count == 1 ? null : count - 1);
     }
 
-    private final class Acceptor extends NioServerSocketChannel {
-        @Override
-        protected int doReadMessages(List<Object> accepted) throws Exception {
-            int count = super.doReadMessages(accepted);
-            if (count == 1) {
-                Channel channel = (Channel) accepted.get(accepted.size() - 1);
-                if (!admits(channel)) {
-                    accepted.remove(accepted.size() - 1);
+    private ServerChannel serverChannel() {
+        ServerChannel server = sockets.serverChannel();
+        server.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object accepted) {
+                Channel channel = (Channel) accepted;
+                if (admits(channel)) {
+                    context.fireChannelRead(channel);
+                } else {
                     channel.unsafe().closeForcibly();
                 }
             }
-            return count;
-        }
+        });
+        return server;
     }
 }

@@ -209,10 +209,8 @@ public final class AccessTargets {
         } catch (ClassCastException e) {
             // A bug of the JDK, if a client sends a HelloRequest. DamagedHandshakesClusterTest shows that it does no
             // harm.
-            // The JVM leaves out the stack trace of an exception that it has often thrown at the same place.
-            if (e.getStackTrace().length > 0
-                    && Arrays.stream(e.getStackTrace())
-                            .noneMatch(at -> at.getClassName().startsWith("sun.security.ssl.HelloRequest"))) {
+            if (Arrays.stream(e.getStackTrace())
+                    .noneMatch(at -> at.getClassName().startsWith("sun.security.ssl.HelloRequest"))) {
                 throw e;
             }
         }
