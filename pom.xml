@@ -175,7 +175,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm.args}</argLine>
+            <argLine>-XX:-OmitStackTraceInFastThrow ${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>${test.output.redirected}</redirectTestOutputToFile>
           </configuration>
