@@ -38,8 +38,18 @@ public final class SnapshotPause {
                 Thread.sleep(1_500);
                 return 0L;
             });
+            bench.applyDuring("busy thread", SnapshotPause::keepACoreBusy);
             bench.applyDuring("snapshot", bench::writeSnapshot);
         }
+    }
+
+    /** Shares nothing with the thread that applies, so this shows the pauses that any other work on the machine causes. */
+    private static long keepACoreBusy() {
+        long start = System.nanoTime();
+        while (System.nanoTime() - start < 1_500_000_000L) {
+            // only reads the clock
+        }
+        return 0;
     }
 
     private long writeSnapshot() throws Exception {
