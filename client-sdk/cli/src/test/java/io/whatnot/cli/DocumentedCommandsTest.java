@@ -47,6 +47,7 @@ final class DocumentedCommandsTest {
             Map.entry("docker", "needs a container engine; the build checks the image where there is one"),
             Map.entry("scripts/certs", "is whatnot certs, which AccessCommandsTest runs"),
             Map.entry("scripts/cluster", "ClusterScriptTest runs each of its commands"),
+            Map.entry("scripts/compare", "runs for minutes"),
             Map.entry("scripts/demo", "builds the project, and starts a cluster of its own"),
             Map.entry("scripts/faults", "runs for minutes"),
             Map.entry("scripts/fuzz", "runs for minutes"),
