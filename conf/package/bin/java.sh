@@ -56,8 +56,8 @@ collector() {
   fi
 }
 
-# compiler_limits OPTIONS: with few cores, Java's compiler takes them away from a new node for most of a minute. With these limits it
-# ends sooner. They are left out if the user's options set one of them.
+# compiler_limits OPTIONS: with few cores, Java's compiler slows down a new node for almost a minute. These limits give the compiler
+# less work. Prints nothing if the user's options set one of the limits.
 compiler_limits() {
   case "$1 ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}" in
     *InlineSmallCode=* | *FreqInlineSize=* | *LoopOptsCount=*) ;;

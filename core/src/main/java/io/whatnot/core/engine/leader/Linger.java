@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Waiting does not help if clients are far away, or do other work between requests. So this class keeps a balance: the time of the saved
  * entries, minus the time of the waits. While the balance is negative, no entry waits.
  *
- * <p>No entry waits longer than {@link #WAIT_MILLIS_MAX}. A single client with one request at a time never waits.
+ * <p>A timer ends each wait after {@link #WAIT_MILLIS_MAX}. Priority requests wait too. If requests never overlap, none waits.
  */
 final class Linger {
     static final long WAIT_MILLIS_MAX = 2;
@@ -23,10 +23,10 @@ final class Linger {
     /** With more requests than this, two groups are faster: clients work on one while the nodes work on the other. */
     static final int REQUESTS_MAX = 128;
 
-    /** After a useless wait, up to this many entries start at once. Then one waits again, because the load may have changed. */
+    /** After a useless wait, up to this many entries start without waiting. Then one waits again, because the load may have changed. */
     static final int ENTRIES_UNTIL_RETRY = 200;
 
-    /** However much time was saved before, the balance pays for only this many useless waits. */
+    /** The upper limit of the balance, as a number of useless waits. */
     static final int USELESS_WAITS_MAX = 10;
 
     private static final long WAIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS_MAX);

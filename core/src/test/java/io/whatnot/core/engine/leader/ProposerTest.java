@@ -130,6 +130,22 @@ class ProposerTest {
     }
 
     @Test
+    void aPriorityRequestGoesFirstInAnEntryThatWaited() {
+        linger();
+        makeRoom("release");
+        assertThat(log.underWay.element().texts()).containsExactly("release", "b");
+    }
+
+    @Test
+    void theTimeOfAnEntryThatWaitedIsReadAfterItsLastRequestCame() {
+        linger();
+        scheduler.pass(1);
+        long arrival = clock.now();
+        submit("a again");
+        assertThat(log.underWay.element().timeMillis()).isEqualTo(arrival);
+    }
+
+    @Test
     void aRequestWaitsOnlyAMomentForAClientThatSendsNoMore() {
         linger();
         scheduler.pass(Linger.WAIT_MILLIS_MAX);
