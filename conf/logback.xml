@@ -41,7 +41,8 @@
   <logger name="com.alipay.sofa.jraft.core.NodeImpl" level="off"/>
   <logger name="io.grpc" level="warn"/>
   <logger name="io.netty" level="warn"/>
-  <!-- It warns of some damaged TLS handshakes with a stack trace, so a stranger could fill the log. -->
+  <!-- These two warn of some damaged TLS handshakes with a stack trace, so a stranger could fill the log. -->
   <logger name="io.netty.channel.AbstractChannelHandlerContext" level="error"/>
+  <logger name="io.netty.channel.DefaultChannelPipeline" level="error"/>
   <logger name="io.scalecube" level="error"/>
 </configuration>

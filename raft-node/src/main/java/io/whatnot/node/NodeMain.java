@@ -172,8 +172,9 @@ public final class NodeMain {
         set("log.io.grpc", "warn");
         set("log.io.scalecube", "error"); // it warns of each node that does not answer at once
         set("log.io.netty", "warn");
-        // It warns of some damaged TLS handshakes with a stack trace, so a stranger could fill the log.
+        // These two warn of some damaged TLS handshakes with a stack trace, so a stranger could fill the log.
         set("log.io.netty.channel.AbstractChannelHandlerContext", "error");
+        set("log.io.netty.channel.DefaultChannelPipeline", "error");
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
     }

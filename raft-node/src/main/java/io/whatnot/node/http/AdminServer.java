@@ -86,7 +86,7 @@ public final class AdminServer implements AutoCloseable {
         metrics.addTo(routes);
         new Api(node.engine, node.status, node.peers, node.gatekeeper).addTo(routes);
         Console.addTo(routes);
-        this.listener = new BoundedListener("http", CONNECTIONS_MAX, CONNECTIONS_MAX_OF_ADDRESS, () -> {});
+        this.listener = BoundedListener.forHttp(CONNECTIONS_MAX, CONNECTIONS_MAX_OF_ADDRESS);
         ChannelFuture bound = listener.bootstrap()
                 .childHandler(new ChannelInitializer<>() {
                     @Override

@@ -45,21 +45,36 @@ public final class BoundedListener implements AutoCloseable {
     private final Map<InetAddress, Integer> byAddress = new ConcurrentHashMap<>();
 
     private final AtomicLong warnNanos = new AtomicLong(System.nanoTime() - WARN_NANOS);
-    private final Sockets sockets = Sockets.available();
+    private final Sockets sockets;
     private final ChannelFactory<ServerChannel> serverChannels = this::serverChannel;
     private final EventLoopGroup acceptors;
     private final EventLoopGroup workers;
 
     /**
-     * Creates the event loops. It does not bind a port.
+     * Creates the event loops for a gRPC server. It does not bind a port.
      *
      * @param whose whose connections these are, for logs and threads' names
      * @param connectionsMax the most connections at once
-     * @param connectionsMaxOfAddress the most from one address
      * @param refused called for each connection that is over the limit
      */
-    public BoundedListener(String whose, int connectionsMax, int connectionsMaxOfAddress, Runnable refused) {
+    public static BoundedListener forGrpc(String whose, int connectionsMax, Runnable refused) {
+        return new BoundedListener(whose, Sockets.available(), connectionsMax, connectionsMax, refused);
+    }
+
+    /**
+     * The same for an HTTP server, which pauses reading while it answers. It uses the JDK's sockets: native ones ignore the
+     * pause when the client ends its output, and close the connection before the answers are sent.
+     *
+     * @param connectionsMaxOfAddress the most connections from one address
+     */
+    public static BoundedListener forHttp(int connectionsMax, int connectionsMaxOfAddress) {
+        return new BoundedListener("http", Sockets.JDK, connectionsMax, connectionsMaxOfAddress, () -> {});
+    }
+
+    private BoundedListener(
+            String whose, Sockets sockets, int connectionsMax, int connectionsMaxOfAddress, Runnable refused) {
         this.whose = whose;
+        this.sockets = sockets;
         this.connectionsMaxOfAddress = connectionsMaxOfAddress;
         this.connectionsMax = connectionsMax;
         this.refused = refused;

@@ -101,7 +101,7 @@ public final class RaftRpcServer implements RpcServer {
      *
      * @throws IOException if it can't, usually because the port is taken */
     public void listen() throws IOException {
-        BoundedListener bounded = new BoundedListener("nodes", CONNECTIONS_MAX, CONNECTIONS_MAX, () -> {});
+        BoundedListener bounded = BoundedListener.forGrpc("nodes", CONNECTIONS_MAX, () -> {});
         listener = bounded;
         server = bounded.listen(NettyServerBuilder.forAddress(address, credentials))
                 .directExecutor()
