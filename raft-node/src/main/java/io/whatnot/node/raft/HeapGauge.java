@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Measures the maximum size and the usage of this process's heap. */
 final class HeapGauge {
@@ -19,13 +20,19 @@ final class HeapGauge {
     /** At this usage the heap counts as full, and values are refused. */
     private static final int FULL_PERCENT = 80;
 
+    /** The leader asks for each request, but a measurement costs more than the rest of the request. */
+    private static final long READING_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(30);
     private static final long PAUSE_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
+    private record Reading(ReplicatedLog.Memory memory, long nanos) {}
+
     private final long logBytes;
     private final Executor collector;
     private final LongSupplier nanoTime;
+    private volatile @Nullable Reading latest;
     private boolean isFull;
     private long fullSinceNanos;
     private long nextNanos;
@@ -51,7 +58,18 @@ final class HeapGauge {
         this.nextNanos = nanoTime.getAsLong();
     }
 
+    /** The heap as it was at most 20 ms ago. */
     ReplicatedLog.Memory now() {
+        long now = nanoTime.getAsLong();
+        Reading reading = latest;
+        if (reading == null || now - reading.nanos >= READING_NANOS) {
+            reading = new Reading(measure(), now);
+            latest = reading;
+        }
+        return reading.memory;
+    }
+
+    private ReplicatedLog.Memory measure() {
         int percent = usedPercent();
         if (isCollectionDue(percent)) {
             collector.execute(System::gc);

@@ -27,6 +27,15 @@ final class HeapGaugeTest {
     }
 
     @Test
+    void requestsShareAMeasurementForTwentyMilliseconds() {
+        Object first = gauge.now();
+        nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(19));
+        assertThat(gauge.now()).isSameAs(first);
+        nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(1));
+        assertThat(gauge.now()).isNotSameAs(first);
+    }
+
+    @Test
     void aHeapWithRoomIsLeftToTheJvm() {
         assertThat(after(0, 79)).isFalse();
         assertThat(after(100, 79)).isFalse();

@@ -105,6 +105,11 @@ public final class MemoryLimit {
 
     /** Refuses a command that adds to the state if some node has no memory for it; null if it may go on. */
     public @Nullable Refused refuse(Command command, State state) {
+        // The usual case. It needs no search for the command's element, which is slow in a large tree.
+        if (hasRoomForElements(log.memory(), state)
+                && others.stream().allMatch(node -> hasRoomForElements(node.memory(), state))) {
+            return null;
+        }
         boolean addsElements = addsElements(command, state);
         if (!addsElements && !addsAnything(command)) {
             return null;
@@ -124,6 +129,10 @@ public final class MemoryLimit {
             }
         }
         return null;
+    }
+
+    private static boolean hasRoomForElements(Memory memory, State state) {
+        return state.bytes() < memory.stateBytesMax() && memory.usedPercent() < ELEMENTS_PERCENT;
     }
 
     private static Refused refusal(String why) {
