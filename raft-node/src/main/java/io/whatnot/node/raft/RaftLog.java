@@ -4,7 +4,6 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.RaftServiceFactory;
 import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -50,7 +49,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -413,26 +411,11 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
             callback.failed("this node is the leader, but has not begun its epoch yet");
             return;
         }
-        // A node that is stopping may both answer and throw.
-        AtomicBoolean answered = new AtomicBoolean();
+        ReadIndexCall call = new ReadIndexCall(callback);
         try {
-            running.readIndex(new byte[0], new ReadIndexClosure() {
-                @Override
-                public void run(Status status, long index, byte[] context) {
-                    if (!answered.compareAndSet(false, true)) {
-                        return;
-                    }
-                    if (status.isOk()) {
-                        callback.caughtUp();
-                    } else {
-                        callback.failed(status.getErrorMsg());
-                    }
-                }
-            });
+            running.readIndex(new byte[0], call);
         } catch (IllegalStateException e) {
-            if (answered.compareAndSet(false, true)) {
-                callback.failed(String.valueOf(e.getMessage()));
-            }
+            call.fail(String.valueOf(e.getMessage()));
         }
     }
 
