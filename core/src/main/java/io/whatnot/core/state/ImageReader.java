@@ -1,5 +1,6 @@
 package io.whatnot.core.state;
 
+import com.google.protobuf.CodedInputStream;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.FeatureLevel;
@@ -24,7 +25,9 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
@@ -37,6 +40,9 @@ import java.util.zip.CheckedInputStream;
 public final class ImageReader {
     private final State state = State.empty(Settings.DEFAULT);
     private final int levelMax;
+    /** The elements of one writer share its actor, as on a node that has applied the writes. */
+    private final Map<Actor, Actor> actors = new LinkedHashMap<>();
+
     private String namespace = "";
     private long records;
 
@@ -85,12 +91,17 @@ public final class ImageReader {
         }
     }
 
+    /** Protobuf's parseDelimitedFrom does the same, but allocates 4 KiB for each record. */
     private static V1Log.Record next(InputStream in) throws IOException {
-        V1Log.Record record = V1Log.Record.parseDelimitedFrom(in);
-        if (record == null) {
-            throw new EOFException("the image is cut short");
+        int first = in.read();
+        if (first >= 0) {
+            int size = CodedInputStream.readRawVarint32(first, in);
+            byte[] record = in.readNBytes(size);
+            if (record.length == size) {
+                return V1Log.Record.parseFrom(record);
+            }
         }
-        return record;
+        throw new EOFException("the image is cut short");
     }
 
     private boolean isTooNew() {
@@ -204,7 +215,7 @@ public final class ImageReader {
                 message.getVersion(),
                 message.getCreateRevision(),
                 message.getModRevision(),
-                CommonCodec.decode(message.getActor()),
+                actors.computeIfAbsent(CommonCodec.decode(message.getActor()), first -> first),
                 message.getTtl(),
                 message.getDeadline(),
                 message.getEphemeralSession());

@@ -1,5 +1,6 @@
 package io.whatnot.core.state;
 
+import com.google.protobuf.CodedOutputStream;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Result;
@@ -32,11 +33,11 @@ import java.util.zip.CheckedOutputStream;
 public final class ImageWriter {
     static final int FORMAT = 1;
 
-    private final OutputStream out;
+    private final CodedOutputStream out;
     private long records;
 
     private ImageWriter(OutputStream out) {
-        this.out = out;
+        this.out = CodedOutputStream.newInstance(out);
     }
 
     /** Writes an image and flushes; does not close.
@@ -111,6 +112,7 @@ public final class ImageWriter {
                             .setEnded(!each.value())));
         }
         write(V1Log.Record.newBuilder().setEnd(V1Log.End.newBuilder().setRecords(records)));
+        out.flush();
     }
 
     private void writeAccess(Access access) throws IOException {
@@ -129,7 +131,7 @@ public final class ImageWriter {
     }
 
     private void write(V1Log.Record.Builder record) throws IOException {
-        record.build().writeDelimitedTo(out);
+        out.writeMessageNoTag(record.build());
         records++;
     }
 

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.Entry;
+import io.whatnot.core.model.Value;
 import io.whatnot.core.protocol.log.V1Log;
+import io.whatnot.core.state.tree.Element;
+import io.whatnot.core.state.tree.Elements;
 import io.whatnot.core.testing.Comparison;
 import io.whatnot.core.testing.Invariants;
 import io.whatnot.core.testing.Seeds;
@@ -46,6 +50,20 @@ class ImageTest {
             }
             assertThat(image(restored.state())).isEqualTo(image(machine.state()));
         });
+    }
+
+    @Test
+    void restoredElementsOfOneWriterShareItsActor() throws IOException {
+        State state = State.empty(Settings.DEFAULT);
+        Element element = new Element(Value.NONE, 1, 1, 1, new Actor("writer", 7), 0, 0, 0);
+        AbsolutePath child = AbsolutePath.parse("/a");
+        state.elements.createNamespace("n", element);
+        state.elements.put("n", child, element);
+
+        Elements restored = read(image(state.publish())).elements();
+
+        assertThat(restored.closest("n", child).element().actor())
+                .isSameAs(restored.closest("n", AbsolutePath.ROOT).element().actor());
     }
 
     @Test
