@@ -33,8 +33,8 @@ public final class RequestCodec {
                 .setSession(request.session())
                 .setSequence(request.sequence())
                 .setMark(request.mark())
-                .addAllEnded(request.ended())
                 .setOwner(request.owner());
+        request.ended().forEach(message::addEnded); // addAllEnded is slow even for an empty list
         Command command = request.command();
         if (command instanceof LeaseCommand lease) {
             put(message, lease);
