@@ -29,8 +29,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The client for the Raft servers of other nodes. It has three streams to each node: for entries, in order; for
@@ -38,10 +36,6 @@ import org.slf4j.LoggerFactory;
  * failure.
  */
 public final class RaftRpcClient implements RpcClient {
-    private static final Logger LOG = LoggerFactory.getLogger(RaftRpcClient.class);
-
-    private static final long NOTICE_MILLIS = 1_000;
-
     /** Two channels to each node: one for heartbeats and votes, and one for all other messages. */
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
@@ -141,7 +135,7 @@ public final class RaftRpcClient implements RpcClient {
         }
         CommitNotices notices = mine.notices();
         if (notices != null && message instanceof AppendEntriesRequest append && append.getEntriesCount() > 0) {
-            answer = noting(notices, endpoint, to, append, answer);
+            answer = noting(notices, to, append, answer);
         }
         long deadlineNanos = scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         stream(lane, to, mine).send(message, answer, deadlineNanos);
@@ -149,12 +143,8 @@ public final class RaftRpcClient implements RpcClient {
     }
 
     private RaftStream.ResponseHandler noting(
-            CommitNotices notices,
-            Endpoint endpoint,
-            String to,
-            AppendEntriesRequest request,
-            RaftStream.ResponseHandler answer) {
-        notices.appending(to, request, notice -> notice(endpoint, notice));
+            CommitNotices notices, String to, AppendEntriesRequest request, RaftStream.ResponseHandler answer) {
+        notices.appending(to, request, notice -> notice(to, notice));
         return (result, failure) -> {
             answer.complete(result, failure);
             if (result instanceof AppendEntriesResponse appended && appended.getSuccess()) {
@@ -163,12 +153,10 @@ public final class RaftRpcClient implements RpcClient {
         };
     }
 
-    /** Sends a commit notice and ignores the result: JRaft's next heartbeat carries the same information. */
-    private void notice(Endpoint endpoint, AppendEntriesRequest notice) {
-        try {
-            invokeAsync(endpoint, notice, new InvokeContext(), (result, failure) -> {}, NOTICE_MILLIS);
-        } catch (RemotingException e) {
-            LOG.debug("{} could not be notified that entry {} is committed", endpoint, notice.getCommittedIndex(), e);
+    /** A lost notice does no harm: JRaft's next heartbeat carries the same information. */
+    private void notice(String to, AppendEntriesRequest notice) {
+        if (!stopped) {
+            stream(RaftStream.VOTE_LANE, to, Objects.requireNonNull(options)).sendOneWay(notice);
         }
     }
 

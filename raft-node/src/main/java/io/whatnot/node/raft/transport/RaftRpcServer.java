@@ -244,6 +244,9 @@ public final class RaftRpcServer implements RpcServer {
         }
 
         private void answer(long id, Message response) {
+            if (id == RaftStream.ONE_WAY) {
+                return;
+            }
             outbox.add(RaftMessageCodec.encode(id, true, response));
             if (outbox.bytes() > UNREAD_BYTES_MAX && !failed) {
                 LOG.warn("{} does not read its answers; closing its stream", remote);

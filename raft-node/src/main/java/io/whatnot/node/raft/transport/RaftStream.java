@@ -27,6 +27,9 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
     static final String LOG_LANE = "log";
     static final String FILE_LANE = "file";
 
+    /** The id of a request that wants no response. */
+    static final long ONE_WAY = 0;
+
     /** The stream fails if more than this many bytes are unsent, so that they don't pile up. */
     private static final long UNSENT_BYTES_MAX = 64L << 20;
 
@@ -77,12 +80,21 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
 
     /** Sends a request. The handler may be called before this method returns. */
     void send(Message request, ResponseHandler waiting, long deadlineNanos) {
+        long id = lastId.incrementAndGet();
+        pending.put(id, new Pending(waiting, deadlineNanos));
+        send(id, request);
+    }
+
+    /** Sends a request to which the other node does not respond. It may be lost. */
+    void sendOneWay(Message request) {
+        send(ONE_WAY, request);
+    }
+
+    private void send(long id, Message request) {
         Outbox<RaftMessages.Message, RaftMessages.Frame> to = outbox;
         if (to == null) {
             throw new IllegalStateException("not open");
         }
-        long id = lastId.incrementAndGet();
-        pending.put(id, new Pending(waiting, deadlineNanos));
         to.add(RaftMessageCodec.encode(id, false, request));
         String why = over;
         if (why != null) {

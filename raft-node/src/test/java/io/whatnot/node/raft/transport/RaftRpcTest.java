@@ -43,6 +43,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -451,6 +452,23 @@ final class RaftRpcTest {
 
         raw.assertEnds(Status.Code.FAILED_PRECONDITION);
         assertThat(seen).isEmpty();
+    }
+
+    @Test
+    void aOneWayRequestIsHandledAndGetsNoResponse() {
+        CountDownLatch handled = new CountDownLatch(1);
+        onPing((context, ping) -> {
+            context.sendResponse(pong(ping));
+            handled.countDown();
+        });
+        RawStream raw = new RawStream().hello("n2", RaftStream.VOTE_LANE);
+
+        raw.send(RaftMessageCodec.encode(RaftStream.ONE_WAY, false, ping(1)));
+        await().until(() -> handled.getCount() == 0);
+        raw.send(RaftMessageCodec.encode(1, false, ping(2)));
+
+        await().until(() -> raw.responses.stream().anyMatch(response -> response.getId() == 1));
+        assertThat(raw.responses).hasSize(1);
     }
 
     @Test
