@@ -14,32 +14,32 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the items
  */
 final class FairQueue<T> {
-    private record Line<T>(long sender, Queue<T> waiting) {}
+    private record SenderQueue<T>(long sender, Queue<T> waiting) {}
 
-    private final Map<Long, Line<T>> lines = new HashMap<>();
-    private final Queue<Line<T>> turns = new ArrayDeque<>();
+    private final Map<Long, SenderQueue<T>> queues = new HashMap<>();
+    private final Queue<SenderQueue<T>> turns = new ArrayDeque<>();
 
     synchronized void add(long sender, T item) {
-        Line<T> line = lines.get(sender);
-        if (line == null) {
-            line = new Line<>(sender, new ArrayDeque<>(2));
-            lines.put(sender, line);
-            turns.add(line);
+        SenderQueue<T> queue = queues.get(sender);
+        if (queue == null) {
+            queue = new SenderQueue<>(sender, new ArrayDeque<>(2));
+            queues.put(sender, queue);
+            turns.add(queue);
         }
-        line.waiting.add(item);
+        queue.waiting.add(item);
     }
 
     /** Removes and returns the next item; null if the queue is empty. */
     synchronized @Nullable T poll() {
-        Line<T> line = turns.poll();
-        if (line == null) {
+        SenderQueue<T> queue = turns.poll();
+        if (queue == null) {
             return null;
         }
-        T next = line.waiting.remove();
-        if (line.waiting.isEmpty()) {
-            lines.remove(line.sender);
+        T next = queue.waiting.remove();
+        if (queue.waiting.isEmpty()) {
+            queues.remove(queue.sender);
         } else {
-            turns.add(line);
+            turns.add(queue);
         }
         return next;
     }
