@@ -15,15 +15,12 @@ import io.whatnot.core.state.State;
 import io.whatnot.core.state.session.Session;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
+import io.whatnot.core.wire.Multiplexer;
 import io.whatnot.core.wire.Outbox;
 import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.core.wire.Wire;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +39,7 @@ public final class LeaderLink {
     private final Wire wire;
     private final Counters counters;
     private @Nullable String leader;
-    private @Nullable Line line;
+    private @Nullable LeaderStream current;
 
     public LeaderLink(String clusterName, NamespaceStateMachine machine, Wire wire, Counters counters) {
         this.clusterName = clusterName;
@@ -53,14 +50,14 @@ public final class LeaderLink {
 
     /** Sets the leader's endpoint; null if no leader is known or this node is the leader. */
     public void leaderIs(@Nullable String endpoint) {
-        Line old;
+        LeaderStream old;
         synchronized (this) {
             if (endpoint != null && endpoint.equals(leader)) {
                 return;
             }
             leader = endpoint;
-            old = line;
-            line = null;
+            old = current;
+            current = null;
         }
         if (old != null) {
             old.end("the leader has changed");
@@ -69,7 +66,7 @@ public final class LeaderLink {
 
     /** Forwards a request to the leader and passes the answer to {@code sink}. */
     void forward(long session, ByteString request, boolean isPriority, Answer.Sink sink) {
-        Line to = line();
+        LeaderStream to = current();
         if (to == null) {
             sink.answer(
                     Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, "this node knows no leader; try another node"));
@@ -79,28 +76,26 @@ public final class LeaderLink {
         }
     }
 
-    private synchronized @Nullable Line line() {
-        if ((line == null || line.ended) && leader != null) {
-            line = new Line(leader);
+    private synchronized @Nullable LeaderStream current() {
+        if ((current == null || current.calls.hasEnded()) && leader != null) {
+            current = new LeaderStream(leader);
         }
-        return line;
+        return current;
     }
 
     /** A request that the leader has not answered, and the session it was sent in; 0 if none. */
     private record Pending(long session, Answer.Sink sink) {}
 
     /** One stream to one leader. */
-    private final class Line implements FrameListener<V1.ControlReply> {
-        private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
+    private final class LeaderStream implements FrameListener<V1.ControlReply> {
+        private final Multiplexer<Pending> calls =
+                new Multiplexer<>((request, why) -> request.sink.answer(Answer.unknown(why)));
         private final AttachedSessions attached = new AttachedSessions(machine);
-        private final AtomicLong lastCall = new AtomicLong();
         private final FrameStream<V1.ControlFrame> stream;
         /** Null until the stream is open; the stream may be ready before that. */
         private volatile @Nullable Outbox<V1.Call, V1.ControlFrame> outbox;
 
-        private volatile boolean ended;
-
-        Line(String endpoint) {
+        LeaderStream(String endpoint) {
             stream = wire.control(endpoint, this);
             stream.send(V1.ControlFrame.newBuilder()
                     .setHello(V1.Hello.newBuilder()
@@ -108,7 +103,7 @@ public final class LeaderLink {
                             .setCluster(clusterName)
                             .setForwards(true))
                     .build());
-            outbox = new Outbox<>(stream, Line::frame, V1.Call::getSerializedSize, 256);
+            outbox = new Outbox<>(stream, LeaderStream::frame, V1.Call::getSerializedSize, 256);
         }
 
         private static V1.ControlFrame frame(List<V1.Call> calls) {
@@ -116,7 +111,7 @@ public final class LeaderLink {
         }
 
         void forward(long session, ByteString request, boolean isPriority, Answer.Sink sink) {
-            if (pending.size() >= (isPriority ? 2 * PENDING_MAX : PENDING_MAX)) {
+            if (calls.unanswered().size() >= (isPriority ? 2 * PENDING_MAX : PENDING_MAX)) {
                 sink.answer(Answer.tryLater("this node has " + PENDING_MAX + " requests in flight to the leader", 50));
                 return;
             }
@@ -130,12 +125,8 @@ public final class LeaderLink {
                 }
                 attach(known);
             }
-            long id = lastCall.incrementAndGet();
-            pending.put(id, new Pending(session, sink));
+            long id = calls.add(new Pending(session, sink));
             send(V1.Call.newBuilder().setId(id).setRequest(request).setTrace(sink.trace()));
-            if (ended) {
-                failAll("the connection to the leader was lost");
-            }
         }
 
         private void send(V1.Call.Builder call) {
@@ -145,7 +136,7 @@ public final class LeaderLink {
         /** Ignores the answer: if the attach is refused, the next request is refused too; see {@link #detached}. */
         private void attach(Session session) {
             send(V1.Call.newBuilder()
-                    .setId(lastCall.incrementAndGet())
+                    .setId(calls.nextId())
                     .setAttach(V1.Attach.newBuilder()
                             .setSession(session.id())
                             .setSecret(CommonCodec.encode(session.secret()))));
@@ -158,23 +149,23 @@ public final class LeaderLink {
             boolean comparable = Revision.epochOf(frame.getRevision())
                     == Revision.epochOf(machine.state().revision());
             for (V1.Answer answer : frame.getAnswersList()) {
-                Pending request = pending.remove(answer.getId());
+                Pending request = calls.take(answer.getId());
                 if (request != null) {
-                    Answer told = decoded(answer, comparable ? answer.getTime() : 0);
-                    boolean useless = !comparable && told.result() instanceof Result.Opened;
-                    if (isOfThisStream(told, request.session)) {
-                        told = detached(request.session);
+                    Answer reply = decoded(answer, comparable ? answer.getTime() : 0);
+                    boolean useless = !comparable && reply.result() instanceof Result.Opened;
+                    if (isOfThisStream(reply, request.session)) {
+                        reply = detached(request.session);
                     }
-                    request.sink.answer(useless ? Answer.unknown(NO_TIME) : told);
+                    request.sink.answer(useless ? Answer.unknown(NO_TIME) : reply);
                 }
             }
         }
 
         /** Whether the leader refused because this stream is not attached. The client is attached to this node. */
-        private static boolean isOfThisStream(Answer told, long session) {
+        private static boolean isOfThisStream(Answer reply, long session) {
             return session != 0
-                    && told.notProposed()
-                    && told.result() instanceof Result.Refused refused
+                    && reply.notProposed()
+                    && reply.result() instanceof Result.Refused refused
                     && refused.code() == ErrorCode.UNAUTHENTICATED;
         }
 
@@ -204,23 +195,12 @@ public final class LeaderLink {
 
         @Override
         public void closed(StreamFailure why) {
-            ended = true;
-            failAll(why.message());
+            calls.end(why.message());
         }
 
         void end(String why) {
-            ended = true;
+            calls.end(why);
             stream.close();
-            failAll(why);
-        }
-
-        private void failAll(String why) {
-            for (Long id : new ArrayList<>(pending.keySet())) {
-                Pending request = pending.remove(id);
-                if (request != null) {
-                    request.sink.answer(Answer.unknown(why));
-                }
-            }
         }
     }
 }

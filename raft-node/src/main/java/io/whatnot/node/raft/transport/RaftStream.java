@@ -8,15 +8,13 @@ import io.grpc.ManagedChannel;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
 import io.whatnot.core.wire.GrpcStreams;
+import io.whatnot.core.wire.Multiplexer;
 import io.whatnot.core.wire.Outbox;
 import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.node.net.PeerChannels;
 import io.whatnot.node.raft.v1.RaftGrpc;
 import io.whatnot.node.raft.v1.RaftMessages;
-import java.util.ArrayList;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** One stream of requests to one node's Raft server, and of their responses. */
@@ -40,11 +38,10 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
 
     private record Pending(ResponseHandler answer, long deadlineNanos) {}
 
-    private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
-    private final AtomicLong lastId = new AtomicLong();
+    private final Multiplexer<Pending> calls =
+            new Multiplexer<>((call, why) -> call.answer.complete(null, new RemotingException(why)));
     private @Nullable FrameStream<RaftMessages.Frame> stream;
     private @Nullable Outbox<RaftMessages.Message, RaftMessages.Frame> outbox;
-    private volatile @Nullable String over;
     private volatile boolean broken;
 
     private RaftStream() {}
@@ -70,7 +67,7 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
     }
 
     boolean isOver() {
-        return over != null;
+        return calls.hasEnded();
     }
 
     /** Whether the stream ended with an internal gRPC error, after which its channel may refuse all calls. */
@@ -80,9 +77,7 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
 
     /** Sends a request. The handler may be called before this method returns. */
     void send(Message request, ResponseHandler waiting, long deadlineNanos) {
-        long id = lastId.incrementAndGet();
-        pending.put(id, new Pending(waiting, deadlineNanos));
-        send(id, request);
+        send(calls.add(new Pending(waiting, deadlineNanos)), request);
     }
 
     /** Sends a request to which the other node does not respond. It may be lost. */
@@ -96,17 +91,14 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
             throw new IllegalStateException("not open");
         }
         to.add(RaftMessageCodec.encode(id, false, request));
-        String why = over;
-        if (why != null) {
-            fail(id, new RemotingException(why));
-        } else if (to.bytes() > UNSENT_BYTES_MAX) {
+        if (to.bytes() > UNSENT_BYTES_MAX) {
             fail("the other node does not read its data");
         }
     }
 
     /** Gives up on a request, unless it was answered. */
     private void fail(long id, Throwable why) {
-        Pending waiting = pending.remove(id);
+        Pending waiting = calls.take(id);
         if (waiting != null) {
             waiting.answer.complete(null, why);
         }
@@ -115,7 +107,7 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
     /** Fails expired requests. Returns the nanoseconds until the earliest remaining deadline. */
     long expire(long nowNanos) {
         long least = Long.MAX_VALUE;
-        for (Map.Entry<Long, Pending> each : pending.entrySet()) {
+        for (Map.Entry<Long, Pending> each : calls.unanswered().entrySet()) {
             long left = each.getValue().deadlineNanos - nowNanos;
             if (left <= 0) {
                 fail(each.getKey(), new InvokeTimeoutException("the node did not answer in time"));
@@ -137,7 +129,7 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
     @Override
     public void frame(RaftMessages.Frame frame) {
         for (RaftMessages.Message message : frame.getMessagesList()) {
-            Pending waiting = pending.remove(message.getId());
+            Pending waiting = calls.take(message.getId());
             if (waiting == null) {
                 continue;
             }
@@ -160,9 +152,6 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
     @Override
     public void closed(StreamFailure why) {
         broken |= why.kind() == StreamFailure.Kind.PROTOCOL;
-        over = why.message();
-        for (Long id : new ArrayList<>(pending.keySet())) {
-            fail(id, new RemotingException(why.message()));
-        }
+        calls.end(why.message());
     }
 }
