@@ -2,6 +2,8 @@ package io.whatnot.cli.bench;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +16,16 @@ import org.HdrHistogram.Histogram;
  */
 public final class CompareMain {
     /** Each figure is the median of this many turns. */
-    private static final int TURNS = 5;
+    private static final int TURNS = 9;
+
+    /** Turns before each row that don't count. A new kind of load makes Java compile some code again. */
+    private static final int WARM_UP_TURNS = 8;
+
+    /** Turns that create elements end after about this many, so that the elements fit into the cluster even on a fast machine. */
+    private static final int WRITES_MAX = 12_000;
+
+    private static final int WATCHED_WRITES_MAX = 2_000;
+    private static final long COUNT_MILLIS = 20;
 
     private static final int WARM_UP_STEPS = 24;
     private static final int MANY_WATCHERS = 1_000;
@@ -24,9 +35,11 @@ public final class CompareMain {
         Workload on(ComparedSystem system) throws Exception;
     }
 
-    private record Pair(Workload zooKeeper, Workload whatnot) {}
+    private record Pair(Workload zooKeeper, Workload whatnot, long operationsMax) {}
 
     private record Turn(double perSecond, double medianMicros) {}
+
+    private record Round(Turn zooKeeper, Turn whatnot) {}
 
     private final ComparedSystem zooKeeper;
     private final ComparedSystem whatnot;
@@ -55,37 +68,42 @@ public final class CompareMain {
     }
 
     private void run() throws Exception {
-        System.out.println("| workload | workers | ZooKeeper | Whatnot | Whatnot / ZooKeeper |\n|---|---|---|---|---|");
-        Pair locks = prepare(ComparedWorkloads::locks);
+        System.out.println("| workload | workers | ZooKeeper | Whatnot | Whatnot / ZooKeeper | range |"
+                + "\n|---|---|---|---|---|---|");
+        Pair locks = prepare(ComparedWorkloads::locks, Long.MAX_VALUE);
         double whatnotSeconds = secondsUntilWarm(locks.whatnot);
+        double zooKeeperSeconds = secondsUntilWarm(locks.zooKeeper);
         print(
                 "seconds until a new cluster has 80 % of its rate",
-                64, secondsUntilWarm(locks.zooKeeper), whatnotSeconds);
-        compare("lock and release, per second", locks, Turn::perSecond, 1, 16, 64, 256);
-        compare("hand-overs of one lock per second", warm(ComparedWorkloads::contended, 64), Turn::perSecond, 64);
-        compare("linearizable reads per second", warm(ComparedWorkloads::gets, 256), Turn::perSecond, 256);
+                64, zooKeeperSeconds, whatnotSeconds, List.of(whatnotSeconds / zooKeeperSeconds));
+        compare("lock and release, per second", locks, Turn::perSecond, 64, 16, 1, 256);
 
-        Pair busy = warm(system -> ComparedWorkloads.watches(system, 1), 4);
+        Pair contended = prepare(ComparedWorkloads::contended, Long.MAX_VALUE);
+        compare("hand-overs of one lock per second", contended, Turn::perSecond, 64);
+
+        Pair gets = prepare(ComparedWorkloads::gets, Long.MAX_VALUE);
+        takeTurns(gets, 256, 2 * WARM_UP_TURNS);
+        compare("linearizable reads per second", gets, Turn::perSecond, 256);
+
+        Pair busy = prepare(system -> ComparedWorkloads.watches(system, 1), WATCHED_WRITES_MAX);
+        takeTurns(busy, 16, 2 * WARM_UP_TURNS);
+        takeTurns(busy, 1, 2 * WARM_UP_TURNS);
         Pair sparse = new Pair(
                 ComparedWorkloads.withPauses(busy.zooKeeper, MILLIS_BETWEEN_EVENTS),
-                ComparedWorkloads.withPauses(busy.whatnot, MILLIS_BETWEEN_EVENTS));
+                ComparedWorkloads.withPauses(busy.whatnot, MILLIS_BETWEEN_EVENTS),
+                Long.MAX_VALUE);
         compare("microseconds until a watcher on a follower has an event, p50", sparse, Turn::medianMicros, 1);
-        compare("new elements of 128 bytes per second", warm(ComparedWorkloads::puts, 2), Turn::perSecond, 1, 64, 256);
+
+        Pair puts = prepare(ComparedWorkloads::puts, WRITES_MAX);
+        compare("new elements of 128 bytes per second", puts, Turn::perSecond, 1, 64, 256);
 
         // This comes last, because ZooKeeper's thousand sessions would slow down other workloads.
-        Pair many = warm(system -> ComparedWorkloads.watches(system, MANY_WATCHERS), 16);
+        Pair many = prepare(system -> ComparedWorkloads.watches(system, MANY_WATCHERS), WATCHED_WRITES_MAX);
         compare("deliveries to 1,000 watchers per second", many, turn -> turn.perSecond * MANY_WATCHERS, 16);
     }
 
-    private Pair prepare(Setup setup) throws Exception {
-        return new Pair(setup.on(zooKeeper), setup.on(whatnot));
-    }
-
-    private Pair warm(Setup setup, int workers) throws Exception {
-        Pair pair = prepare(setup);
-        measure(pair.zooKeeper, workers, 15 * turnMillis);
-        measure(pair.whatnot, workers, 15 * turnMillis);
-        return pair;
+    private Pair prepare(Setup setup, long operationsMax) throws Exception {
+        return new Pair(setup.on(zooKeeper), setup.on(whatnot), operationsMax);
     }
 
     /** The end of the first step with 80 % of the final rate, which is the median of the last quarter of the steps. */
@@ -94,7 +112,7 @@ public final class CompareMain {
         List<Double> ends = new ArrayList<>();
         long start = System.nanoTime();
         while (rates.size() < WARM_UP_STEPS) {
-            rates.add(measure(workload, 64, 5 * turnMillis).perSecond);
+            rates.add(measure(workload, 64, 5 * turnMillis, Long.MAX_VALUE).perSecond);
             ends.add((System.nanoTime() - start) / 1e9);
         }
         double warm = 0.8 * median(rates.subList(WARM_UP_STEPS * 3 / 4, WARM_UP_STEPS));
@@ -104,21 +122,38 @@ public final class CompareMain {
     private void compare(String name, Pair pair, ToDoubleFunction<Turn> figure, int... workerCounts)
             throws InterruptedException {
         for (int workers : workerCounts) {
+            takeTurns(pair, workers, WARM_UP_TURNS);
             List<Double> theirs = new ArrayList<>();
             List<Double> ours = new ArrayList<>();
-            for (int turn = 0; turn < TURNS; turn++) {
-                theirs.add(figure.applyAsDouble(measure(pair.zooKeeper, workers, turnMillis)));
-                ours.add(figure.applyAsDouble(measure(pair.whatnot, workers, turnMillis)));
+            List<Double> ratios = new ArrayList<>();
+            for (Round round : takeTurns(pair, workers, TURNS)) {
+                theirs.add(figure.applyAsDouble(round.zooKeeper));
+                ours.add(figure.applyAsDouble(round.whatnot));
+                ratios.add(figure.applyAsDouble(round.whatnot) / figure.applyAsDouble(round.zooKeeper));
             }
-            print(name, workers, median(theirs), median(ours));
+            print(name, workers, median(theirs), median(ours), ratios);
         }
     }
 
+    private List<Round> takeTurns(Pair pair, int workers, int turns) throws InterruptedException {
+        List<Round> rounds = new ArrayList<>();
+        while (rounds.size() < turns) {
+            rounds.add(new Round(
+                    measure(pair.zooKeeper, workers, turnMillis, pair.operationsMax),
+                    measure(pair.whatnot, workers, turnMillis, pair.operationsMax)));
+        }
+        return rounds;
+    }
+
     /** Counts all operations until the last one has ended. Fails if an operation fails. */
-    private static Turn measure(Workload workload, int workers, long millis) throws InterruptedException {
+    private static Turn measure(Workload workload, int workers, long millis, long operationsMax)
+            throws InterruptedException {
         long start = System.nanoTime();
         ClosedLoop loop = new ClosedLoop(workload, workers);
-        TimeUnit.MILLISECONDS.sleep(millis);
+        do {
+            TimeUnit.MILLISECONDS.sleep(COUNT_MILLIS);
+        } while (System.nanoTime() - start < TimeUnit.MILLISECONDS.toNanos(millis)
+                && Arrays.stream(loop.done()).sum() < operationsMax);
         loop.stop();
         double seconds = (System.nanoTime() - start) / 1e9;
         if (loop.failures() > 0) {
@@ -133,8 +168,17 @@ public final class CompareMain {
         return values.stream().sorted().toList().get(values.size() / 2);
     }
 
-    private static void print(String name, int workers, double theirs, double ours) {
+    /** The ratio is the median of the rounds' ratios, so a slow moment of the machine affects both of its sides. */
+    private static void print(String name, int workers, double theirs, double ours, List<Double> ratios) {
         System.out.printf(
-                Locale.ROOT, "| %s | %d | %,.0f | %,.0f | %.2f |%n", name, workers, theirs, ours, ours / theirs);
+                Locale.ROOT,
+                "| %s | %d | %,.0f | %,.0f | %.2f | %.2f to %.2f |%n",
+                name,
+                workers,
+                theirs,
+                ours,
+                median(ratios),
+                Collections.min(ratios),
+                Collections.max(ratios));
     }
 }
