@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.whatnot.core.engine.Answer;
 import io.whatnot.core.engine.Counters;
 import io.whatnot.core.engine.Counters.Counter;
+import io.whatnot.core.engine.HeapBudget;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
@@ -21,6 +22,7 @@ import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.core.wire.Wire;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,9 @@ public final class LeaderLink {
 
     /** The maximum number of requests in flight to the leader. The limit is doubled for priority requests. */
     static final int PENDING_MAX = 50_000;
+
+    /** With this many bytes in flight to the leader, only priority requests are accepted. */
+    static final long PENDING_BYTES_MAX = HeapBudget.own().waitingBytes();
 
     private final String clusterName;
     private final NamespaceStateMachine machine;
@@ -84,12 +89,13 @@ public final class LeaderLink {
     }
 
     /** A request that the leader has not answered, and the session it was sent in; 0 if none. */
-    private record Pending(long session, Answer.Sink sink) {}
+    private record Pending(long session, int bytes, Answer.Sink sink) {}
 
     /** One stream to one leader. */
     private final class LeaderStream implements FrameListener<V1.ControlReply> {
         private final Multiplexer<Pending> calls =
                 new Multiplexer<>((request, why) -> request.sink.answer(Answer.unknown(why)));
+        private final AtomicLong pendingBytes = new AtomicLong();
         private final AttachedSessions attached = new AttachedSessions(machine);
         private final FrameStream<V1.ControlFrame> stream;
         /** Null until the stream is open; the stream may be ready before that. */
@@ -115,6 +121,11 @@ public final class LeaderLink {
                 sink.answer(Answer.tryLater("this node has " + PENDING_MAX + " requests in flight to the leader", 50));
                 return;
             }
+            if (!isPriority && pendingBytes.get() >= PENDING_BYTES_MAX) {
+                sink.answer(Answer.tryLater(
+                        "this node has " + PENDING_BYTES_MAX + " bytes in flight to the leader; try again later", 50));
+                return;
+            }
             if (session != 0 && attached.add(session)) {
                 State state = machine.state();
                 Session known = state.sessions().get(session);
@@ -125,7 +136,8 @@ public final class LeaderLink {
                 }
                 attach(known);
             }
-            long id = calls.add(new Pending(session, sink));
+            pendingBytes.addAndGet(request.size());
+            long id = calls.add(new Pending(session, request.size(), sink));
             send(V1.Call.newBuilder().setId(id).setRequest(request).setTrace(sink.trace()));
         }
 
@@ -151,6 +163,7 @@ public final class LeaderLink {
             for (V1.Answer answer : frame.getAnswersList()) {
                 Pending request = calls.take(answer.getId());
                 if (request != null) {
+                    pendingBytes.addAndGet(-request.bytes);
                     Answer reply = decoded(answer, comparable ? answer.getTime() : 0);
                     boolean useless = !comparable && reply.result() instanceof Result.Opened;
                     if (isOfThisStream(reply, request.session)) {

@@ -129,6 +129,24 @@ class LeaderLinkTest {
         assertThat(leader.calls()).extracting(V1.Call::hasAttach).containsExactly(true, false, true, false);
     }
 
+    @Test
+    void tooManyBytesInFlightAreRefusedUntilTheLeaderAnswersButHeartbeatsPass() {
+        long session = open();
+        ByteString large = ByteString.copyFrom(new byte[1 << 20]);
+        for (long bytes = 0; bytes < LeaderLink.PENDING_BYTES_MAX; bytes += large.size()) {
+            link.forward(session, large, false, answer -> {});
+        }
+
+        link.forward(session, large, false, answers::add);
+        assertThat(refused().message()).contains("bytes in flight to the leader");
+        assertThat(answers.remove(0).notProposed()).isTrue();
+
+        leader.answer(machine.state().revision(), 0);
+        link.forward(session, large, false, answers::add);
+        link.forward(session, heartbeat(session), true, answers::add);
+        assertThat(answers).as("refusals").isEmpty();
+    }
+
     /** Takes what it is sent, and answers the last of it when told. */
     private static final class Leader implements Wire {
         private final FakeStream<V1.ControlFrame> sent = new FakeStream<>();
