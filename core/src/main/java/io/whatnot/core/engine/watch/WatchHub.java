@@ -587,7 +587,7 @@ public final class WatchHub {
             connection.cutOff(new StreamFailure(
                     StreamFailure.Kind.TOO_SLOW, "the client starts watches and does not read the answers"));
         }
-        if (connection.isCutOff()) {
+        if (connection.isCutOff() || !connections.contains(connection)) {
             return;
         }
         switch (call.getKindCase()) {

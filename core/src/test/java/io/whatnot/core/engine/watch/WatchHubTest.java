@@ -603,6 +603,14 @@ class WatchHubTest {
     }
 
     @Test
+    void aClosedConnectionStartsNoWatch() {
+        client.disconnect();
+        client.start(1);
+        node.settle();
+        assertThat(node.hub.watchCount()).isZero();
+    }
+
+    @Test
     void aPathThatBreaksARuleIsRefusedAndCounted() {
         client.start(1, WatchClient.watching("a"));
         client.start(2, WatchClient.watching("/a//b"));
