@@ -113,7 +113,8 @@ access:
   auditLog: ""
 
 # The maximum number of client connections. The node refuses further ones. Each connection uses a file descriptor and about 10 KiB. The
-# process needs at least 100 descriptors more than this number (ulimit -n). Other nodes can open up to 1000 connections in addition.
+# process needs 150 descriptors more than this number, plus 24 for each core (ulimit -n).
+# Other nodes can open up to 1000 connections in addition.
 # From 10 to 1000000.
 # Default: 10000      Variable: WHATNOT_CONNECTIONS_MAX      Flag: --connectionsMax=
 connectionsMax: 10000

@@ -45,8 +45,9 @@ import org.slf4j.LoggerFactory;
 public final class WhatnotNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WhatnotNode.class);
 
-    /** File descriptors for the JVM, the log, and connections to and from other nodes. */
-    private static final int DESCRIPTORS_BESIDES = 100;
+    /** File descriptors for jars, the log and other nodes. Each core also adds eight event loops, with up to three each. */
+    private static final int DESCRIPTORS_BESIDES =
+            150 + 24 * Runtime.getRuntime().availableProcessors();
 
     private static final long CLIENTS_MOVE_MILLIS = 300;
     private static final long CLIENTS_POLL_MILLIS = 5;
