@@ -30,9 +30,11 @@ import picocli.CommandLine.Option;
                     + " slow down all other clients.",
             "",
             "Every benchmark first warms up until its rate is steady, then measures. It prints a line for each number"
-                    + " of workers: operations a second; latency; processor time that an operation takes in this process"
-                    + " and in each node; how often a thread waits for each operation, in all processes together; how many"
-                    + " commands share an entry of the log; the operations of the slowest and of the fastest worker."
+                    + " of workers. Besides rate and latency, the line has these columns:",
+            "  CPU us/op           processor time per operation, in each process",
+            "  switches per op     context switches per operation, in all processes",
+            "  commands per entry  how many commands share an entry of the log",
+            "  ops/worker          operations of the slowest and the fastest worker"
         },
         subcommands = {
             BenchCommand.Locks.class,
@@ -52,7 +54,7 @@ final class BenchCommand {
 
     private BenchCommand() {}
 
-    private static void check(boolean holds, String rule) {
+    static void check(boolean holds, String rule) {
         if (!holds) {
             throw new IllegalArgumentException(rule);
         }
@@ -73,8 +75,8 @@ final class BenchCommand {
                 names = "--warm-up",
                 paramLabel = "SECONDS",
                 defaultValue = "60",
-                description = "The maximum warm-up of each case, in seconds. It ends earlier when the rate is steady,"
-                        + " but not before 8 s. Default: ${DEFAULT-VALUE}.")
+                description = "The maximum warm-up before each measurement, in seconds. After 8 s, it ends as soon as"
+                        + " the rate is steady. 0 skips it. Default: ${DEFAULT-VALUE}.")
         private double warmUp;
 
         @Option(
@@ -147,7 +149,8 @@ final class BenchCommand {
                 names = "--workers",
                 split = ",",
                 defaultValue = "1,16,64,256",
-                description = "The numbers of workers; each number is a case. A worker has one operation at a time."
+                description = "Runs one measurement for each of these numbers of workers. A worker has one operation at"
+                        + " a time."
                         + " Default: ${DEFAULT-VALUE}.")
         private List<Integer> workers = new ArrayList<>();
 

@@ -27,7 +27,8 @@ import picocli.CommandLine.Option;
         description = {
             "Sends many requests for a locked path, from many sessions at once. Meanwhile another"
                     + " client locks and unlocks another path, and the command measures its latency and the"
-                    + " leader's heap. The requests come from a separate process.",
+                    + " leader's heap. The requests come from a separate process. The phase before them"
+                    + " includes the start of that process. The output is always a table.",
             "Fails if a request of the other client was refused, or the lock on the first path was lost."
         })
 final class StormCommand extends ConnectedCommand {
@@ -92,10 +93,11 @@ final class StormCommand extends ConnectedCommand {
 
     @Override
     public Integer call() throws Exception {
-        if (requests < 1 || sessions < 1 || sessions > requests || !(seconds > 0)) {
-            throw new IllegalArgumentException(
-                    "--sessions must be from 1 to the number of --requests, and --seconds more than 0");
-        }
+        BenchCommand.check(requests >= 1, "--requests is " + requests + ", but must be at least 1");
+        BenchCommand.check(
+                sessions >= 1 && sessions <= requests,
+                "--sessions is " + sessions + ", but must be from 1 to " + requests + " (--requests)");
+        BenchCommand.check(seconds > 0, "--seconds is " + seconds + ", but must be more than 0");
         PrintWriter out = out();
         ScheduledExecutorService look = Executors.newSingleThreadScheduledExecutor();
         try (NamespaceManager holder = connection().openAlone();
@@ -120,8 +122,8 @@ final class StormCommand extends ConnectedCommand {
             out.println(phase.line());
             boolean held = eye.isHeld();
             eye.close();
-            out.println("refused: " + refused + "; the lock that they waited for "
-                    + (held ? "was held throughout" : "was LOST"));
+            out.println("refused: " + refused + " (of the storm's " + requests + " requests). "
+                    + (held ? "The holder kept its lock." : "The holder LOST its lock."));
             return held && errors.sum() == 0 ? 0 : 1;
         } finally {
             stopped = true;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whatnot.cli.bench.Measurement;
 import io.whatnot.cli.bench.Workload;
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.NodeStatus;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -119,9 +120,49 @@ final class BenchCommandTest {
             }
         };
         try (NamespaceManager observer = NamespaceManager.builder().connect(cluster.endpoints())) {
-            assertThat(Measurement.of(stalled, 1, observer, 0, 0.1).latencyMillis(99))
+            assertThat(Measurement.of(stalled, 1, observer, 0, 0.1)
+                            .latencyMillis(99)
+                            .orElseThrow())
                     .isGreaterThan(1_900);
         }
+    }
+
+    @Test
+    void aMeasurementWithoutASuccessHasNoLatency() throws Exception {
+        try (NamespaceManager observer = NamespaceManager.builder().connect(cluster.endpoints())) {
+            Measurement measured = Measurement.of(failing(), 1, observer, 0, 0.1);
+
+            assertThat(measured.latencyMillis(50)).isEmpty();
+            assertThat(measured.summary()).doesNotContainKey("p50Micros");
+        }
+    }
+
+    @Test
+    void nodesThatStopAreAChangeOfTheCluster(@TempDir Path data) throws Exception {
+        SmallCluster own = new SmallCluster(data, 1);
+        try (NamespaceManager observer = NamespaceManager.builder().connect(own.endpoints())) {
+            List<NodeStatus> before;
+            try (own) {
+                observer.namespaces(); // waits for the leader
+                before = observer.nodes();
+                assertThat(Measurement.hasChanged(before, observer.nodes())).isFalse();
+            }
+            assertThat(Measurement.hasChanged(before, observer.nodes())).isTrue();
+        }
+    }
+
+    private static Workload failing() {
+        return new Workload() {
+            @Override
+            public String name() {
+                return "failing";
+            }
+
+            @Override
+            public CompletableFuture<Long> operate(int worker) {
+                return CompletableFuture.failedFuture(new IllegalStateException("refused"));
+            }
+        };
     }
 
     @Test
@@ -198,6 +239,7 @@ final class BenchCommandTest {
                 .skip(ROWS_BEFORE_RESULTS)
                 .takeWhile(line -> !line.startsWith("*"))
                 .map(line -> line.strip().replace(" s", "s").split(" +", -1))
+                .filter(row -> !row[0].equals("a")) // the note that the leader has changed, on a busy machine
                 .toList();
     }
 }

@@ -461,7 +461,7 @@ final class CommandsTest {
                 .split(" +", -1);
         assertThat(waiting[6]).as("errors").isEqualTo("0");
         assertThat(Long.parseLong(waiting[7])).as("most that waited").isGreaterThanOrEqualTo(200);
-        assertThat(ran.out).contains("refused: none; the lock that they waited for was held throughout");
+        assertThat(ran.out).contains("refused: none (of the storm's 200 requests). The holder kept its lock.");
     }
 
     // ---- lock

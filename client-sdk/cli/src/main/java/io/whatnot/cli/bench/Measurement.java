@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -31,6 +33,7 @@ import org.HdrHistogram.Histogram;
  * @param clientCpuMicros processor time of this process
  * @param clientContextSwitches how often a thread of this process waited
  * @param nodes what each node used, the leader first
+ * @param clusterChanged whether a node stopped, started or changed its role or term during the measurement
  */
 public record Measurement(
         String workload,
@@ -45,7 +48,8 @@ public record Measurement(
         long operationsMax,
         OptionalLong clientCpuMicros,
         OptionalLong clientContextSwitches,
-        List<NodeCost> nodes) {
+        List<NodeCost> nodes,
+        boolean clusterChanged) {
 
     /**
      * Has that many workers do the workload until the rate is steady, and then measures.
@@ -89,7 +93,8 @@ public record Measurement(
                     Arrays.stream(done).max().orElse(0),
                     difference(before.cpuNanos(), after.cpuNanos(), 1000),
                     difference(before.contextSwitches(), after.contextSwitches(), 1),
-                    costs(nodesBefore, nodesAfter));
+                    costs(nodesBefore, nodesAfter),
+                    hasChanged(nodesBefore, nodesAfter));
         } finally {
             loop.stop();
         }
@@ -100,6 +105,18 @@ public record Measurement(
         return before.isPresent() && after.isPresent() && before.getAsLong() <= after.getAsLong()
                 ? OptionalLong.of((after.getAsLong() - before.getAsLong()) / unit)
                 : OptionalLong.empty();
+    }
+
+    /** Whether other nodes answer now, or one has another role or term. */
+    public static boolean hasChanged(List<NodeStatus> before, List<NodeStatus> after) {
+        return !roles(before).equals(roles(after));
+    }
+
+    private static Set<String> roles(List<NodeStatus> nodes) {
+        return nodes.stream()
+                .filter(node -> node.problem().isEmpty())
+                .map(node -> node.node() + " " + node.role() + " " + node.term())
+                .collect(Collectors.toSet());
     }
 
     private static List<NodeCost> costs(List<NodeStatus> before, List<NodeStatus> after) {
@@ -120,10 +137,13 @@ public record Measurement(
         figures.put("benchmark", workload);
         figures.put("workers", workers);
         figures.put("operationsPerSecond", Math.round(rate()));
-        figures.put("p50Micros", Math.round(latencyMillis(50) * 1000));
-        figures.put("p99Micros", Math.round(latencyMillis(99) * 1000));
-        figures.put("p999Micros", Math.round(latencyMillis(99.9) * 1000));
+        latencyMillis(50).ifPresent(millis -> figures.put("p50Micros", Math.round(millis * 1000)));
+        latencyMillis(99).ifPresent(millis -> figures.put("p99Micros", Math.round(millis * 1000)));
+        latencyMillis(99.9).ifPresent(millis -> figures.put("p999Micros", Math.round(millis * 1000)));
+        figures.put("workerOperationsMin", operationsMin);
+        figures.put("workerOperationsMax", operationsMax);
         figures.put("steady", warmUp.steady());
+        figures.put("clusterChanged", clusterChanged);
         figures.put("errors", failures);
         figures.put("firstError", firstFailure);
         return figures;
@@ -134,9 +154,11 @@ public record Measurement(
         return operations() / seconds;
     }
 
-    /** The latency that this percentage of the operations did not exceed, in milliseconds. */
-    public double latencyMillis(double percentile) {
-        return latency.getValueAtPercentile(percentile) / 1e6;
+    /** The latency that this percentage of the operations did not exceed, in milliseconds; empty if none succeeded. */
+    public OptionalDouble latencyMillis(double percentile) {
+        return latency.getTotalCount() == 0
+                ? OptionalDouble.empty()
+                : OptionalDouble.of(latency.getValueAtPercentile(percentile) / 1e6);
     }
 
     /** Such an amount for each operation. */

@@ -80,10 +80,10 @@ public final class ResultFile implements AutoCloseable {
                 .add(Long.toString(measured.operations()))
                 .add(Long.toString(measured.failures()))
                 .add(decimal(measured.rate()))
-                .add(decimal(measured.latencyMillis(50) * 1000))
-                .add(decimal(measured.latencyMillis(99) * 1000))
-                .add(decimal(measured.latencyMillis(99.9) * 1000))
-                .add(decimal(measured.latencyMillis(100) * 1000))
+                .add(micros(measured.latencyMillis(50)))
+                .add(micros(measured.latencyMillis(99)))
+                .add(micros(measured.latencyMillis(99.9)))
+                .add(micros(measured.latencyMillis(100)))
                 .add(Long.toString(measured.operationsMin()))
                 .add(Long.toString(measured.operationsMax()))
                 .add(process)
@@ -93,6 +93,10 @@ public final class ResultFile implements AutoCloseable {
                 .add(decimal(requestsPerEntry));
         out.write(line.toString());
         out.newLine();
+    }
+
+    private static String micros(OptionalDouble millis) {
+        return millis.isPresent() ? decimal(millis.getAsDouble() * 1000) : "";
     }
 
     private static String decimal(OptionalDouble value) {

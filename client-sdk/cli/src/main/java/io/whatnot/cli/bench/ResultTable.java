@@ -33,7 +33,7 @@ public final class ResultTable {
         }
         column("switches", "per op", 9, each -> perOperation(each, each.contextSwitches()));
         column("commands", "per entry", 10, each -> decimal(1, each.requestsPerEntry()));
-        column("ops of a worker", "min-max", 16, each -> each.operationsMin() + "-" + each.operationsMax());
+        column("ops/worker", "min-max", 16, each -> each.operationsMin() + "-" + each.operationsMax());
         column("", "warm-up", 8, each -> warmUp(each.warmUp()));
         column("", "errors", 7, each -> Long.toString(each.failures()));
         line(Column::above);
@@ -49,14 +49,16 @@ public final class ResultTable {
         unsteady |= !measured.warmUp().steady();
         line(column -> column.cell.apply(measured));
         measured.firstFailure().ifPresent(why -> out.println("  the first error: " + why));
+        if (measured.clusterChanged()) {
+            out.println("  a node stopped or started, or the leader changed, during this measurement");
+        }
         out.flush();
     }
 
     /** Prints what has to be known to read the lines above. */
     public void end() {
         if (unsteady) {
-            out.println(
-                    "* The warm-up ended before the rate was steady: repeat the benchmark, or raise" + " --warm-up.");
+            out.println("* The warm-up ended before the rate was steady: repeat the benchmark, or raise --warm-up.");
         }
         out.flush();
     }
