@@ -1,4 +1,4 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.watch;
 
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Change;
@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * An encoded event, with the fields used to match it to watches. The message is built once and shared by all
  * connections and the history. Equality is by identity, so lists of events are cheap to compare.
  */
-public final class EncodedEvent {
-    public final AbsolutePath path;
-    public final Change change;
+final class EncodedEvent {
+    final AbsolutePath path;
+    final Change change;
     /** The message, including the previous value. */
-    public final V1.Event message;
+    final V1.Event message;
 
     private V1.@Nullable Event withoutPrevious;
 
@@ -25,17 +25,17 @@ public final class EncodedEvent {
         this.message = message;
     }
 
-    public static EncodedEvent of(WatchEvent event) {
+    static EncodedEvent of(WatchEvent event) {
         return new EncodedEvent(event.path(), event.change(), EventCodec.encode(event, true));
     }
 
     /** Restores an event from its {@link #message}. */
-    public static EncodedEvent of(V1.Event message) {
+    static EncodedEvent of(V1.Event message) {
         return new EncodedEvent(AbsolutePath.parse(message.getPath()), EventCodec.decode(message.getChange()), message);
     }
 
     /** The message with or without the previous value. */
-    public V1.Event message(boolean previousValue) {
+    V1.Event message(boolean previousValue) {
         if (previousValue || !message.hasPrevious()) {
             return message;
         }

@@ -3,7 +3,6 @@ package io.whatnot.core.engine.watch;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.ExtensionRegistryLite;
-import io.whatnot.core.engine.EncodedEvent;
 import io.whatnot.core.protocol.v1.V1;
 import java.io.IOException;
 import java.nio.ByteBuffer;

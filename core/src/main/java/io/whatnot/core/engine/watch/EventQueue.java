@@ -1,4 +1,4 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.watch;
 
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.state.Applied;
@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * Passes events from the apply thread to the watch hub. The apply thread only queues references; the hub encodes the
  * events later, in batches. When the queue is full, events are dropped and the hub learns the last dropped revision.
  */
-public final class EventQueue {
+final class EventQueue {
     /** Above this many queued events, live watches are served from the history, which costs less per event. */
-    public static final int LONG = 20_000;
+    static final int LONG = 20_000;
 
     /** The number of queued events at which the hub encodes them even if no watch matches. */
     private static final int BATCH = 1_000;
@@ -25,10 +25,10 @@ public final class EventQueue {
     private static final long BATCH_BYTES = (long) BATCH * EVENT_BYTES;
 
     /** An item in the queue. */
-    public sealed interface Item permits Entry, Gap {}
+    sealed interface Item permits Entry, Gap {}
 
     /** The effects of one log entry, up to {@code revision}. */
-    public record Entry(
+    record Entry(
             long revision,
             List<WatchEvent> events,
             List<Applied.Dropped> dropped,
@@ -37,7 +37,7 @@ public final class EventQueue {
             implements Item {}
 
     /** Marks dropped events, up to a revision. */
-    public static final class Gap implements Item {
+    static final class Gap implements Item {
         private static final long TAKEN = -1;
         private final AtomicLong upTo;
 
@@ -51,7 +51,7 @@ public final class EventQueue {
         }
 
         /** Returns the last revision of the gap. The gap cannot be extended afterwards. */
-        public long take() {
+        long take() {
             return upTo.getAndSet(TAKEN);
         }
     }
@@ -63,14 +63,14 @@ public final class EventQueue {
     /** The last item, if that is a gap. */
     private @Nullable Gap last;
 
-    public EventQueue(long bytesMax) {
+    EventQueue(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 
     // ---- by the apply thread
 
     /** Adds the effects of an entry, or a gap if the queue is full. */
-    public void add(Applied applied) {
+    void add(Applied applied) {
         long size = 0;
         for (WatchEvent event : applied.events()) {
             size += EVENT_BYTES;
@@ -88,7 +88,7 @@ public final class EventQueue {
     }
 
     /** Marks all events up to {@code revision} as lost, except those already queued. */
-    public void skipTo(long revision) {
+    void skipTo(long revision) {
         if (last == null || !last.extend(revision)) {
             last = new Gap(revision);
             items.add(last);
@@ -98,23 +98,24 @@ public final class EventQueue {
     // ---- by any thread
 
     /** Whether enough events are queued to wake the hub even if no watch matches. */
-    public boolean isWorthATurn() {
+    boolean isWorthATurn() {
         return events.get() >= BATCH || bytes.get() >= BATCH_BYTES;
     }
 
     /** Whether the hub is far behind. */
-    public boolean isLong() {
+    boolean isLong() {
         return events.get() > LONG;
     }
 
-    public boolean isEmpty() {
+    boolean isEmpty() {
         return items.isEmpty();
     }
 
     // ---- by the hub
 
     /** Takes the oldest item, or null if there is none. */
-    public @Nullable Item poll() {
+    @Nullable
+    Item poll() {
         Item next = items.poll();
         if (next instanceof Entry entry) {
             events.addAndGet(-entry.events.size());

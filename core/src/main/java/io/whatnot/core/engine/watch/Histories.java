@@ -1,6 +1,5 @@
 package io.whatnot.core.engine.watch;
 
-import io.whatnot.core.engine.EncodedEvent;
 import io.whatnot.core.engine.HeapBudget;
 import io.whatnot.core.engine.watch.EventHistory.Changes;
 import io.whatnot.core.model.WatchEvent;

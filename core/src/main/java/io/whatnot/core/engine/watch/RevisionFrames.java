@@ -1,6 +1,5 @@
 package io.whatnot.core.engine.watch;
 
-import io.whatnot.core.engine.EncodedEvent;
 import io.whatnot.core.protocol.v1.V1;
 import java.util.List;
 

@@ -4,8 +4,6 @@ import io.whatnot.core.engine.AccessGate;
 import io.whatnot.core.engine.Answer;
 import io.whatnot.core.engine.Counters;
 import io.whatnot.core.engine.Counters.Counter;
-import io.whatnot.core.engine.EncodedEvent;
-import io.whatnot.core.engine.EventQueue;
 import io.whatnot.core.engine.Greeting;
 import io.whatnot.core.engine.SerialExecutor;
 import io.whatnot.core.engine.read.CatchUp;

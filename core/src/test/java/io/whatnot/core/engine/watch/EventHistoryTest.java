@@ -1,10 +1,8 @@
-package io.whatnot.core.engine;
+package io.whatnot.core.engine.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whatnot.core.engine.watch.EventHistory;
 import io.whatnot.core.engine.watch.EventHistory.Changes;
-import io.whatnot.core.engine.watch.Histories;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.Cause;

@@ -3,7 +3,6 @@ package io.whatnot.core.engine.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.engine.Counters.Counter;
-import io.whatnot.core.engine.EventQueue;
 import io.whatnot.core.engine.ManualExecutor;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result;
