@@ -125,7 +125,7 @@ exec_node() {
   flags=$(jvm_flags) || exit 1
   # shellcheck disable=SC2046,SC2086 # flags are words
   exec "$java" $flags $(unless_given "$(node_heap)" "$(collector)" "${WHATNOT_NODE_OPTS:-}") $(compiler_limits "${WHATNOT_NODE_OPTS:-}") -XX:+ExitOnOutOfMemoryError \
-    -Dio.netty.allocator.type=pooled -Dio.netty.leakDetection.level=disabled ${archive_flag:+"$archive_flag"} \
+    -Dio.netty.allocator.type=pooled -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled ${archive_flag:+"$archive_flag"} \
     ${WHATNOT_LOG_CONFIG:+-Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider -Dslf4j.internal.verbosity=WARN "-Dlogback.configurationFile=$WHATNOT_LOG_CONFIG"} \
     ${WHATNOT_NODE_OPTS:-} -cp "$jars" io.whatnot.node.NodeMain "$@"
 }

@@ -43,14 +43,23 @@ public record PasswordHash(String text) {
         return of(password, ROUNDS);
     }
 
+    /** A hash of no known password. It costs nothing to create, but {@link #matches} takes as long as with a real hash. */
+    public static PasswordHash dummy() {
+        return encode(ROUNDS, new byte[SALT_BYTES], new byte[HASH_BYTES]);
+    }
+
     /** Hashes with the given number of rounds, for tests that create many hashes. */
     static PasswordHash of(char[] password, int rounds) {
         Rules.between("length of the password", password.length, 1, PASSWORD_MAX);
         byte[] salt = new byte[SALT_BYTES];
         new SecureRandom().nextBytes(salt);
+        return encode(rounds, salt, hash(password, salt, rounds));
+    }
+
+    private static PasswordHash encode(int rounds, byte[] salt, byte[] hash) {
         Base64.Encoder base64 = Base64.getEncoder();
-        return new PasswordHash("pbkdf2-sha512:" + rounds + ":" + base64.encodeToString(salt) + ":"
-                + base64.encodeToString(hash(password, salt, rounds)));
+        return new PasswordHash(
+                "pbkdf2-sha512:" + rounds + ":" + base64.encodeToString(salt) + ":" + base64.encodeToString(hash));
     }
 
     /** Whether the password matches. Takes the same time for a wrong password as for the right one. */

@@ -3,7 +3,6 @@ package io.whatnot.node.access;
 import io.whatnot.core.engine.AuditTrail;
 import io.whatnot.core.engine.Engine;
 import io.whatnot.core.model.AuditRecord;
-import io.whatnot.core.model.PasswordHash;
 import io.whatnot.node.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,7 +52,7 @@ public final class AccessControl implements AutoCloseable {
             if (access != null) {
                 keepToOwnUser(config.data());
                 engine.controlAccess(RememberedUsers.in(
-                        config.data(), config.fresh(), access.administrators(), firstPassword(access), files));
+                        config.data(), config.fresh(), access.administrators(), access.passwordFile(), files));
             }
             gatekeeper = new Gatekeeper(engine, access != null, tokens(access), trail, logins);
         } catch (IOException | RuntimeException e) {
@@ -99,21 +98,6 @@ public final class AccessControl implements AutoCloseable {
         JsonWebTokens tokens = new JsonWebTokens(jwt.keys(), jwt.issuer(), jwt.audience(), InstantSource.system());
         files.scheduleWithFixedDelay(tokens::refresh, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
         return tokens;
-    }
-
-    private static @Nullable PasswordHash firstPassword(NodeConfig.Access access) throws IOException {
-        Path file = access.passwordFile();
-        if (file == null) {
-            return null;
-        }
-        try {
-            List<String> lines = Files.readAllLines(file);
-            return PasswordHash.of((lines.isEmpty() ? "" : lines.get(0)).toCharArray());
-        } catch (IOException e) {
-            throw new IOException("access.passwordFile can't be read: " + e, e);
-        } catch (IllegalArgumentException e) {
-            throw new IOException("the first line of " + file + " is not a valid password: " + e.getMessage(), e);
-        }
     }
 
     /** Returns the gatekeeper, which checks the credentials of callers. */

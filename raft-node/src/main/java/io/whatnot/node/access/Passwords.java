@@ -41,7 +41,7 @@ public final class Passwords {
     private static final long FORGET_NANOS = TimeUnit.MINUTES.toNanos(15);
 
     /** A dummy hash for unknown users, so that their check takes as long as a real one. */
-    private static final PasswordHash NOBODYS = PasswordHash.of("nobody".toCharArray());
+    private static final PasswordHash DUMMY = PasswordHash.dummy();
 
     private static final Outcome WRONG = new Outcome.Wrong("wrong user name or password");
     private static final Outcome BUSY = new Outcome.NotNow("too many logins at the same time; try again in a second");
@@ -230,7 +230,7 @@ public final class Passwords {
     }
 
     private boolean isRight(String user, @Nullable PasswordHash hash, String password) {
-        boolean right = (hash == null ? NOBODYS : hash).matches(password.toCharArray()) && hash != null;
+        boolean right = (hash == null ? DUMMY : hash).matches(password.toCharArray()) && hash != null;
         if (hash != null && right) {
             byte[] keyed = keyed(hash, password);
             synchronized (this) {

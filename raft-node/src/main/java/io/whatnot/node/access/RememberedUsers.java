@@ -51,22 +51,37 @@ public final class RememberedUsers implements AccessMemory {
      * @param folder the node's data folder
      * @param fresh whether to ignore the stored users
      * @param administrators the names of the first administrators
-     * @param password their first password; null for none
+     * @param passwordFile has their first password; null for none. It is not read if users are stored
      * @param executor runs the file writes, one at a time
      * @throws IOException if there is a file that can't be read
      */
     public static RememberedUsers in(
-            Path folder, boolean fresh, List<String> administrators, @Nullable PasswordHash password, Executor executor)
+            Path folder, boolean fresh, List<String> administrators, @Nullable Path passwordFile, Executor executor)
             throws IOException {
         Path file = folder.resolve(FILE);
         if (!fresh && Files.exists(file)) {
             return new RememberedUsers(file, read(file), executor);
         }
+        PasswordHash password = firstPassword(passwordFile);
         List<User> users = administrators.stream()
                 .map(name -> new User(name, List.of(Role.ADMINISTRATOR), password))
                 .toList();
         Role role = new Role(Role.ADMINISTRATOR, List.of(Permission.EVERYTHING));
         return new RememberedUsers(file, new BeginAccess(List.of(role), users, TokenKey.random()), executor);
+    }
+
+    private static @Nullable PasswordHash firstPassword(@Nullable Path file) throws IOException {
+        if (file == null) {
+            return null;
+        }
+        try {
+            List<String> lines = Files.readAllLines(file);
+            return PasswordHash.of((lines.isEmpty() ? "" : lines.get(0)).toCharArray());
+        } catch (IOException e) {
+            throw new IOException("access.passwordFile can't be read: " + e, e);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the first line of " + file + " is not a valid password: " + e.getMessage(), e);
+        }
     }
 
     private static BeginAccess read(Path file) throws IOException {

@@ -86,6 +86,13 @@ final class PasswordsTest {
         assertGetsIn("guesser");
     }
 
+    @Test
+    void theCheckOfAnUnknownUserHasAsManyRoundsAsARealOne() {
+        String real = PasswordHash.of("right".toCharArray()).text();
+
+        assertThat(PasswordHash.dummy().text().split(":", -1)[1]).isEqualTo(real.split(":", -1)[1]);
+    }
+
     private void guess(int times) {
         for (int i = 0; i < times; i++) {
             login("guesser", "wrong");

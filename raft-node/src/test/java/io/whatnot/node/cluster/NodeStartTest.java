@@ -226,6 +226,22 @@ final class NodeStartTest {
                 .contains(folder.resolve("none.yaml") + " does not exist", "set the right file with --config=");
     }
 
+    /** A hash takes over a second in a JVM that has just started. */
+    @Test
+    void aStartingNodeHashesNoPassword() throws Exception {
+        List<String> arguments =
+                List.of("--cluster=test", "--node=n1", "--nodes=n1=" + client + "/" + raft, data("data"));
+        NodeProcess node =
+                NodeProcess.start(folder.resolve("log"), NodeProcess.class, List.of("-verbose:class"), arguments);
+        started.add(node);
+        awaitServing();
+
+        assertThat(node.output().lines().filter(line -> line.contains("PasswordHash ") || line.contains("PBKDF2")))
+                .singleElement()
+                .asString()
+                .contains("PasswordHash");
+    }
+
     /** PackageTest runs it. */
     @Test
     void theServiceUnitAndThePageForOperatorsStartANodeByTheSameCommand() throws Exception {
