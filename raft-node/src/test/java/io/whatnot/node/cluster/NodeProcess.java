@@ -23,9 +23,12 @@ import java.util.stream.Stream;
 public final class NodeProcess implements AutoCloseable {
     private static final int EXIT_SECONDS = 20;
     private static final int DESCRIPTORS_USUAL = 4_096;
+    /** On a busy machine, a thread with this nice value gets a third as much processor time as others. */
+    private static final String LOW_PRIORITY = "5";
 
     private final Process process;
     private final Path log;
+    private boolean priorityLowered;
 
     private NodeProcess(Process process, Path log) {
         this.process = process;
@@ -64,7 +67,19 @@ public final class NodeProcess implements AutoCloseable {
      */
     public static NodeProcess start(Path log, Class<?> program, List<String> flags, List<String> arguments)
             throws IOException {
-        List<String> command = new ArrayList<>();
+        return launch(List.of(), log, program, flags, arguments);
+    }
+
+    /** Like {@link #start}, with a low priority. */
+    public static NodeProcess startWithLowPriority(
+            Path log, Class<?> program, List<String> flags, List<String> arguments) throws IOException {
+        return launch(List.of("nice", "-n", LOW_PRIORITY), log, program, flags, arguments);
+    }
+
+    private static NodeProcess launch(
+            List<String> prefix, Path log, Class<?> program, List<String> flags, List<String> arguments)
+            throws IOException {
+        List<String> command = new ArrayList<>(prefix);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         // What newer JDKs want to be told, they were told for this JVM.
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
@@ -85,6 +100,24 @@ public final class NodeProcess implements AutoCloseable {
 
     public boolean isAlive() {
         return process.isAlive();
+    }
+
+    /** Gives all its threads a low priority. A second call does nothing. */
+    public void lowerPriority() throws IOException, InterruptedException {
+        if (priorityLowered) {
+            return;
+        }
+        priorityLowered = true;
+        List<String> command = new ArrayList<>(List.of("renice", LOW_PRIORITY, "-p"));
+        try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(process.pid()), "task"))) {
+            threads.forEach(thread -> command.add(thread.getFileName().toString()));
+        }
+        // The exit code says little: it is 1 if one of the threads has just ended.
+        new ProcessBuilder(command)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start()
+                .waitFor();
     }
 
     /** SIGKILL; does not wait for the end. */

@@ -54,7 +54,7 @@ final class FaultyClients implements AutoCloseable {
         List<String> flags = new ArrayList<>(
                 List.of("-Djdk.net.hosts.file=" + hosts, "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"));
         flags.addAll(Certificates.ofClient());
-        return NodeProcess.start(
+        return NodeProcess.startWithLowPriority(
                 folder.resolve("c" + (client + 1) + ".log"),
                 ClientProcess.class,
                 flags,

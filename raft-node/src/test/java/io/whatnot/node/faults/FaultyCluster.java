@@ -260,6 +260,18 @@ final class FaultyCluster implements AutoCloseable {
         return null;
     }
 
+    /**
+     * Gives the running nodes the low priority of the clients, so that the next node that starts has a higher one. The
+     * load keeps all cores busy, and would leave a starting node only an eighth of a core.
+     */
+    void lowerPriorities() throws IOException, InterruptedException {
+        for (NodeProcess process : processes) {
+            if (process.isAlive()) {
+                process.lowerPriority();
+            }
+        }
+    }
+
     /** The newest epoch that a node is in. */
     long epoch() throws InterruptedException {
         long epoch = 0;

@@ -83,6 +83,7 @@ final class Nemesis {
         try {
             boolean sound = true;
             while (sound && System.nanoTime() - beganNanos < time.toNanos()) {
+                cluster.lowerPriorities();
                 Fault fault = draw();
                 boolean slow = random.nextInt(SLOW_ONE_IN) == 0;
                 on.draw(random.nextLong());
