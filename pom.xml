@@ -71,6 +71,7 @@
     <palantir.version>2.103.0</palantir.version>
     <test.output.redirected>true</test.output.redirected>
     <test.jvm.args></test.jvm.args>
+    <test.collector></test.collector>
   </properties>
 
   <dependencyManagement>
@@ -175,7 +176,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-XX:-OmitStackTraceInFastThrow ${test.jvm.args}</argLine>
+            <argLine>-XX:-OmitStackTraceInFastThrow ${test.collector} ${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>${test.output.redirected}</redirectTestOutputToFile>
           </configuration>

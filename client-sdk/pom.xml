@@ -10,6 +10,11 @@
   <name>Whatnot client SDK</name>
   <description>The Java API: namespaces, leases and watches, against a cluster or within one process.</description>
 
+  <properties>
+    <!-- The random tests create much garbage; this collector is faster for them. -->
+    <test.collector>-XX:+UseParallelGC -Xmn256m</test.collector>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-core</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
