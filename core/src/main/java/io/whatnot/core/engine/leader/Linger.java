@@ -15,10 +15,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Waiting does not help if clients are far away, or do other work between requests. So this class keeps a balance: the time of the saved
  * entries, minus the time of the waits. While the balance is negative, no entry waits.
  *
- * <p>A timer ends each wait after {@link #WAIT_MILLIS_MAX}. Priority requests wait too. If requests never overlap, none waits.
+ * <p>A timer ends each wait, after {@link #WAIT_MILLIS_MAX} at the latest. Priority requests wait too. If requests never overlap, none waits.
  */
 final class Linger {
-    static final long WAIT_MILLIS_MAX = 2;
+    /** The limits of the time-out of a wait. Between them, it is as long as the last entry took: a longer wait can't save time. */
+    static final long WAIT_MILLIS_MIN = 2;
+
+    static final long WAIT_MILLIS_MAX = 8;
 
     /** With more requests than this, two groups are faster: clients work on one while the nodes work on the other. */
     static final int REQUESTS_MAX = 128;
@@ -29,8 +32,6 @@ final class Linger {
     /** The upper limit of the balance, as a number of useless waits. */
     static final int USELESS_WAITS_MAX = 10;
 
-    private static final long WAIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS_MAX);
-
     private final Scheduler scheduler;
     private final Runnable timeIsUp;
 
@@ -38,6 +39,7 @@ final class Linger {
     /** The number of requests that the next entry waits for; 0 if it does not wait. */
     private int expected;
 
+    private long timeoutMillis = WAIT_MILLIS_MIN;
     private long lastEntryNanos;
     private long answeredAtNanos;
     private long waitingSinceNanos;
@@ -60,10 +62,12 @@ final class Linger {
     synchronized void entryApplied(int answered, int queued, long entryNanos) {
         reset();
         if (balanceNanos < 0) {
-            balanceNanos += WAIT_NANOS_MAX / ENTRIES_UNTIL_RETRY;
+            balanceNanos += timeoutNanos() / ENTRIES_UNTIL_RETRY;
         } else if (answered + queued <= REQUESTS_MAX) {
             expected = answered + queued;
-            lastEntryNanos = Math.min(entryNanos, WAIT_NANOS_MAX);
+            timeoutMillis =
+                    Math.max(WAIT_MILLIS_MIN, Math.min(TimeUnit.NANOSECONDS.toMillis(entryNanos), WAIT_MILLIS_MAX));
+            lastEntryNanos = Math.min(entryNanos, timeoutNanos());
             answeredAtNanos = scheduler.nanoTime();
         }
     }
@@ -74,13 +78,13 @@ final class Linger {
             return false;
         }
         long now = scheduler.nanoTime();
-        if (queued >= expected || now - answeredAtNanos >= WAIT_NANOS_MAX) {
+        if (queued >= expected || now - answeredAtNanos >= timeoutNanos()) {
             finish(queued >= expected ? lastEntryNanos : 0);
             return false;
         }
         if (timer == null) {
             waitingSinceNanos = now;
-            timer = scheduler.schedule(WAIT_MILLIS_MAX, this::expire);
+            timer = scheduler.schedule(timeoutMillis, this::expire);
         }
         return true;
     }
@@ -95,10 +99,14 @@ final class Linger {
 
     private void finish(long savedNanos) {
         if (timer != null) {
-            long waitedNanos = Math.min(scheduler.nanoTime() - waitingSinceNanos, WAIT_NANOS_MAX);
-            balanceNanos = Math.min(balanceNanos + savedNanos - waitedNanos, USELESS_WAITS_MAX * WAIT_NANOS_MAX);
+            long waitedNanos = Math.min(scheduler.nanoTime() - waitingSinceNanos, timeoutNanos());
+            balanceNanos = Math.min(balanceNanos + savedNanos - waitedNanos, USELESS_WAITS_MAX * timeoutNanos());
         }
         reset();
+    }
+
+    private long timeoutNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     }
 
     private void reset() {

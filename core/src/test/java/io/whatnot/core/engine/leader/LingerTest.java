@@ -3,7 +3,10 @@ package io.whatnot.core.engine.leader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.engine.VirtualScheduler;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LingerTest {
     private static final long ENTRY_NANOS = 600_000;
@@ -44,8 +47,29 @@ class LingerTest {
     @Test
     void aRequestAfterAQuietTimeDoesNotWait() {
         linger.entryApplied(16, 0, ENTRY_NANOS);
-        scheduler.pass(Linger.WAIT_MILLIS_MAX);
+        scheduler.pass(Linger.WAIT_MILLIS_MIN);
         assertThat(linger.shouldWait(1)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 2", "5, 5", "10000, 8"})
+    void anEntryWaitsAsLongAsTheLastOneTookWithinLimits(long entryMillis, long waitMillis) {
+        linger.entryApplied(8, 8, TimeUnit.MILLISECONDS.toNanos(entryMillis));
+        assertThat(linger.shouldWait(8)).isTrue();
+        scheduler.pass(waitMillis - 1);
+        assertThat(timeouts).isZero();
+        scheduler.pass(1);
+        assertThat(timeouts).isOne();
+    }
+
+    @Test
+    void afterLongUselessWaitsOnlyOneEntryInTwoHundredWaitsToo() {
+        for (int i = 0; i < 2_000; i++) {
+            linger.entryApplied(8, 8, TOO_LATE);
+            linger.shouldWait(8);
+            scheduler.passNanos(TOO_LATE);
+        }
+        assertThat(timeouts).isEqualTo(10);
     }
 
     @Test

@@ -148,7 +148,7 @@ class ProposerTest {
     @Test
     void aRequestWaitsOnlyAMomentForAClientThatSendsNoMore() {
         linger();
-        scheduler.pass(Linger.WAIT_MILLIS_MAX);
+        scheduler.pass(Proposer.SLOW_MILLIS); // as long as the last entry took
         assertThat(log.underWay.element().texts()).containsExactly("b");
     }
 
