@@ -20,6 +20,17 @@ public record Answer(Result result, long timeMillis, boolean notProposed) {
     public interface Sink {
         void answer(Answer answer);
 
+        /**
+         * Use this instead of {@link #answer} for one of many answers. The answer may then wait until {@link #flush}, and share a frame
+         * with others.
+         */
+        default void queue(Answer answer) {
+            answer(answer);
+        }
+
+        /** Sends the answer that {@link #queue} has held back. */
+        default void flush() {}
+
         /** The trace context to pass on when the request is forwarded; empty if the request is not traced. */
         default String trace() {
             return "";

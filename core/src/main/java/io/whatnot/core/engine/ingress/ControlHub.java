@@ -60,6 +60,9 @@ public final class ControlHub {
     /** Reads are refused with a retry delay while more than this many bytes are queued for the client. */
     private static final long READS_BYTES_MAX = 4L << 20;
 
+    /** The most bytes that wait for further answers to reads. */
+    private static final long HELD_BYTES_MAX = 32 << 10;
+
     private static final int FRAME_REPLIES_MAX = 256;
 
     private final String clusterName;
@@ -261,11 +264,32 @@ public final class ControlHub {
             Answer.Sink sink = new Answer.Sink() {
                 @Override
                 public void answer(Answer answer) {
+                    send(reply(answer));
+                }
+
+                @Override
+                public void queue(Answer answer) {
+                    Reply reply = reply(answer);
+                    if (outbox.bytes() + reply.bytes() > HELD_BYTES_MAX) {
+                        send(reply);
+                    } else {
+                        outbox.queue(reply);
+                    }
+                }
+
+                @Override
+                public void flush() {
+                    if (outbox.bytes() > 0) { // else another thread has sent it, and the event loop need not wake up
+                        sendQueued();
+                    }
+                }
+
+                private Reply reply(Answer answer) {
                     span.end(
                             answer.result() instanceof Refused refused
                                     ? refused.code().name()
                                     : "");
-                    answered(call, answer);
+                    return answered(call, answer);
                 }
 
                 @Override
@@ -318,13 +342,13 @@ public final class ControlHub {
             return false;
         }
 
-        private void answered(V1.Call call, Answer answer) {
+        private Reply answered(V1.Call call, Answer answer) {
             inFlight.decrementAndGet();
             if (answer.result() instanceof Refused refused) {
                 counters.countRefusal(refused.code());
             }
             Reply.OfAnswer reply = new Reply.OfAnswer(call.getId(), answer);
-            send(call.getKindCase() == V1.Call.KindCase.READ ? reply.encoded() : reply);
+            return call.getKindCase() == V1.Call.KindCase.READ ? reply.encoded() : reply;
         }
 
         private void request(DecodedRequest decoded, int before, Answer.Sink sink) {
@@ -454,10 +478,14 @@ public final class ControlHub {
         }
 
         void send(Reply reply) {
+            outbox.queue(reply);
+            sendQueued();
+        }
+
+        private void sendQueued() {
             if (over) {
                 return;
             }
-            outbox.queue(reply);
             if (Thread.currentThread() != applying) {
                 outbox.send();
             } else if (!isHeld) {

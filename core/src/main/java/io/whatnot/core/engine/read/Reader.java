@@ -30,6 +30,9 @@ public final class Reader {
     /** The most reads that may wait for a read index. */
     static final int WAITING_MAX = 50_000;
 
+    /** The most reads whose answers are sent together. The first answer waits for the others. */
+    static final int GROUP_MAX = 256;
+
     private record LinearizableRead(Query query, String user, long term, long timeMillis, Answer.Sink sink) {}
 
     private final NamespaceStateMachine machine;
@@ -106,12 +109,7 @@ public final class Reader {
             public void caughtUp() {
                 State state = machine.state();
                 long term = ticker.term();
-                executor.execute(() -> reads.forEach(read -> answer(
-                        state,
-                        read.query,
-                        read.user,
-                        term != 0 && read.term == term ? read.timeMillis : 0,
-                        read.sink)));
+                executor.execute(() -> answerAll(reads, state, term));
                 ask();
             }
 
@@ -125,11 +123,25 @@ public final class Reader {
         });
     }
 
+    /** Sends the answers in groups, because each frame wakes a thread here and another one in the client. */
+    private void answerAll(List<LinearizableRead> reads, State state, long term) {
+        for (int from = 0; from < reads.size(); from += GROUP_MAX) {
+            List<LinearizableRead> group = reads.subList(from, Math.min(from + GROUP_MAX, reads.size()));
+            for (LinearizableRead read : group) {
+                answer(state, read.query, read.user, term != 0 && read.term == term ? read.timeMillis : 0, read.sink);
+            }
+            group.forEach(read -> read.sink.flush());
+        }
+    }
+
     /** Answers once this node has applied that revision. */
     public void session(long minRevision, Query query, String user, Answer.Sink sink) {
         catchUp.whenApplied(
                 minRevision,
-                state -> answer(state, query, user, 0, sink),
+                state -> {
+                    answer(state, query, user, 0, sink);
+                    sink.flush();
+                },
                 () -> sink.answer(new Answer(catchUp.refusal(minRevision), 0, true)));
     }
 
@@ -153,7 +165,7 @@ public final class Reader {
             answer = new Answer(
                     new Result.Refused(ErrorCode.INTERNAL, "the read failed on this node; its log says why"), 0, false);
         }
-        sink.answer(answer);
+        sink.queue(answer);
     }
 
     /** All pages of a listing show the same revision, filtered by the viewer's current rights. */

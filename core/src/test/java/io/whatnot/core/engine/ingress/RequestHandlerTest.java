@@ -16,11 +16,14 @@ import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
+import io.whatnot.core.model.ElementCommand.Condition;
 import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.NamespaceCommand;
+import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
@@ -28,8 +31,10 @@ import io.whatnot.core.model.Secret;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Token;
+import io.whatnot.core.model.Value;
 import io.whatnot.core.protocol.CommonCodec;
 import io.whatnot.core.protocol.EntryCodec;
+import io.whatnot.core.protocol.QueryCodec;
 import io.whatnot.core.protocol.RequestCodec;
 import io.whatnot.core.protocol.ResultCodec;
 import io.whatnot.core.protocol.v1.V1;
@@ -346,6 +351,46 @@ final class RequestHandlerTest {
                 .isNull();
     }
 
+    @Test
+    void readsThatShareAReadIndexShareAFrameOnEachConnection() {
+        readTogether(10, Value.of("small"));
+        assertThat(ann.answersByFrame()).containsExactly(10);
+        assertThat(bob.answersByFrame()).containsExactly(10);
+    }
+
+    @Test
+    void theFirstOfManyReadsDoesNotWaitForTheLast() {
+        readTogether(300, Value.of("small"));
+        assertThat(ann.answersByFrame()).containsExactly(128, 128, 44);
+    }
+
+    @Test
+    void largeAnswersToReadsAreNotHeldBack() {
+        readTogether(3, Value.of("x".repeat(40_000)));
+        assertThat(ann.answersByFrame()).containsExactly(1, 1, 1);
+    }
+
+    /** Ann and Bob each read the value this many times, in turns. All these reads wait for the same read index. */
+    private void readTogether(int times, Value value) {
+        ann.open();
+        bob.open();
+        AbsolutePath path = AbsolutePath.parse("/x");
+        ann.ask(new NamespaceCommand.Create("reads"));
+        ann.ask(new ElementCommand.Put("reads", path, value, 0, false, Condition.NONE, 0));
+        V1.Read.Builder read = V1.Read.newBuilder().setConsistency(V1.Consistency.CONSISTENCY_LINEARIZABLE);
+        QueryCodec.put(read, new Query.Get("reads", path));
+        ann.frame(V1.Call.newBuilder().setRead(read)); // the others gather behind this one
+        for (int i = 0; i < times; i++) {
+            ann.frame(V1.Call.newBuilder().setRead(read));
+            bob.frame(V1.Call.newBuilder().setRead(read));
+        }
+        while (ann.answers().size() < 3) { // for the namespace, the value and the first read
+            log.caughtUp();
+        }
+        ann.replies.frames.clear();
+        log.caughtUp();
+    }
+
     // ---- a follower
 
     @Test
@@ -548,6 +593,10 @@ final class RequestHandlerTest {
             return replies.frames.stream()
                     .flatMap(frame -> frame.getAnswersList().stream())
                     .toList();
+        }
+
+        List<Integer> answersByFrame() {
+            return replies.frames.stream().map(V1.ControlReply::getAnswersCount).toList();
         }
 
         List<Result> pushes() {
