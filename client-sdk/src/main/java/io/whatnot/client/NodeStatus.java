@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param cluster the name of its cluster
  * @param node its name
  * @param role leader, follower, learner, electing; rejoining: restarted without its log, and not a normal voter yet; joining:
- *     waits to be added
+ *     waits to be added; replaying: has started with a log on disk, and has not applied all committed entries yet
  * @param leader the leader's endpoint for clients, if the node knows it
  * @param term the Raft term
  * @param appliedIndex the last log entry that it has applied, approximately

@@ -296,9 +296,10 @@ public final class WhatnotNode implements AutoCloseable {
 
     /** What the node knows about itself and its cluster. */
     public V1.StatusReply status() {
+        String role = role(); // first, so that the revision is no older than the role
         V1.StatusReply.Builder status = engine.status()
                 .setNode(config.node())
-                .setRole(log.role())
+                .setRole(role)
                 .setTerm(log.term())
                 .putAllCounters(log.counters())
                 .setVersion(Versions.OWN);
@@ -310,6 +311,13 @@ public final class WhatnotNode implements AutoCloseable {
                     .setRole(member.role()));
         }
         return status.build();
+    }
+
+    /** Operators restart the next node when this one is a follower. So it is none while it applies its log from disk. */
+    private String role() {
+        String role = log.role();
+        boolean follows = role.equals("follower") || role.equals("learner");
+        return follows && config.logOnDisk() && !engine.hasCaughtUp() ? "replaying" : role;
     }
 
     /** The engine, for clients in the same process, and for tests that look inside. */

@@ -292,9 +292,14 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         return requests;
     }
 
+    /** Whether this node has applied all entries that were committed when it started. */
+    public boolean hasCaughtUp() {
+        return catchUp.has(0);
+    }
+
     /** A human-readable reason why this node cannot serve clients now; empty if it can. */
     public Optional<String> problem() {
-        if (!catchUp.has(0)) {
+        if (!hasCaughtUp()) {
             return Optional.of("it has started and has not caught up with the other nodes yet");
         }
         if (controlHub.leader().getEndpoint().isEmpty()) {

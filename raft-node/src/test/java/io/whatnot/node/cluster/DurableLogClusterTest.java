@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.Put;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.protocol.v1.V1;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +17,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -111,6 +115,32 @@ final class DurableLogClusterTest {
                             ns.put("/c", Value.of("after")).revision().value()))
                     .isZero();
         }
+    }
+
+    @Test
+    void aRestartedNodeIsShownAsAFollowerOnlyWhenItHasAppliedItsLog() throws Exception {
+        cluster = ProcessCluster.start(folder, 3, "--raft.log=rocksdb"); // no snapshot, so there is much to apply
+        int leader = cluster.awaitLeader();
+        int restarted = (leader + 1) % 3;
+        try (NamespaceManager client = connect("client")) {
+            Namespace ns = client.namespace("shop");
+            IntStream.range(0, 5_000)
+                    .mapToObj(i -> ns.putAsync("/" + i, Value.of("x"), Put.with()))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+        long written = cluster.status(leader).orElseThrow().getRevision();
+        cluster.awaitCaughtUp(restarted, leader);
+        cluster.node(restarted).kill();
+
+        cluster.restart(restarted);
+
+        V1.StatusReply status = await().atMost(Duration.ofSeconds(60))
+                .pollInterval(Duration.ofMillis(10))
+                .until(
+                        () -> cluster.status(restarted).orElseGet(V1.StatusReply::getDefaultInstance),
+                        each -> each.getRole().equals("follower"));
+        assertThat(status.getRevision()).isGreaterThanOrEqualTo(written);
     }
 
     @Test
