@@ -313,7 +313,7 @@ public final class WhatnotNode implements AutoCloseable {
         return status.build();
     }
 
-    /** Operators restart the next node when this one is a follower. So it is none while it applies its log from disk. */
+    /** Operators restart the next node when this one is a follower. So a node that still applies its log has another role. */
     private String role() {
         String role = log.role();
         boolean follows = role.equals("follower") || role.equals("learner");

@@ -55,7 +55,11 @@ class ProposerTest {
 
     /** The oldest entry under way is applied after a while; each of its requests is answered with the entry's time as revision. */
     private void apply() {
-        scheduler.stall(Proposer.SLOW_MILLIS);
+        applyAfter(Proposer.SLOW_MILLIS);
+    }
+
+    private void applyAfter(long millis) {
+        scheduler.stall(millis);
         ScriptedLog.Appended next = log.underWay.remove();
         List<Result> results = next.texts().stream()
                 .<Result>map(text -> new Result.Done(new Revision(next.timeMillis())))
@@ -118,7 +122,7 @@ class ProposerTest {
         lead(1);
         submit("a");
         submit("b");
-        apply();
+        applyAfter(Linger.WAIT_MILLIS_MIN);
         assertThat(log.underWay).isEmpty();
     }
 
@@ -148,7 +152,7 @@ class ProposerTest {
     @Test
     void aRequestWaitsOnlyAMomentForAClientThatSendsNoMore() {
         linger();
-        scheduler.pass(Proposer.SLOW_MILLIS); // as long as the last entry took
+        scheduler.pass(Linger.WAIT_MILLIS_MIN);
         assertThat(log.underWay.element().texts()).containsExactly("b");
     }
 
