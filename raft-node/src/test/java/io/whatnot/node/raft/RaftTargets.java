@@ -24,6 +24,7 @@ import io.whatnot.node.raft.transport.PeerIds;
 import io.whatnot.node.raft.transport.RaftMessageCodec;
 import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.transport.RaftRpcServer;
+import io.whatnot.node.raft.transport.RaftStream;
 import io.whatnot.node.raft.v1.RaftMessages;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -82,7 +83,7 @@ public final class RaftTargets {
 
     /**
      * Frames, each behind its length, to a server with all its processors and a node that has not started yet. Each request
-     * is answered, or its stream is ended; a stream after it is served.
+     * is answered unless it is one-way, or its stream is ended; a stream after it is served.
      */
     public static void stream(byte[] input) throws IOException {
         Kept stream = new Kept();
@@ -96,6 +97,8 @@ public final class RaftTargets {
         }
         StreamFailure end = stream.end;
         if (end == null) {
+            require(!stream.answered().contains(RaftStream.ONE_WAY), "a one-way request was answered");
+            asked.remove(RaftStream.ONE_WAY);
             asked.removeAll(stream.answered());
             require(asked.isEmpty(), "requests that were not answered: " + asked);
         } else {

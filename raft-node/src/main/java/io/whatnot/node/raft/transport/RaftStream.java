@@ -26,7 +26,7 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
     static final String FILE_LANE = "file";
 
     /** The id of a request that wants no response. */
-    static final long ONE_WAY = 0;
+    public static final long ONE_WAY = 0;
 
     /** The stream fails if more than this many bytes are unsent, so that they don't pile up. */
     private static final long UNSENT_BYTES_MAX = 64L << 20;
