@@ -55,6 +55,7 @@ final class LogStateMachine extends StateMachineAdapter {
     private final int levelMax;
     private final LeaderChanges changes;
     private final CommitNotices notices;
+    private final ApplyBacklog backlog;
     private final AtomicBoolean snapshotUnderWay = new AtomicBoolean();
     /** Guards leadership notifications. They come from JRaft's thread and from threads that learn member endpoints. */
     private final Object leadership = new Object();
@@ -85,7 +86,8 @@ final class LogStateMachine extends StateMachineAdapter {
             ReplicaDigests digests,
             int levelMax,
             LeaderChanges changes,
-            CommitNotices notices) {
+            CommitNotices notices,
+            ApplyBacklog backlog) {
         this.listener = listener;
         this.clientEndpoint = clientEndpoint;
         this.afterApplying = afterApplying;
@@ -100,6 +102,7 @@ final class LogStateMachine extends StateMachineAdapter {
         this.levelMax = levelMax;
         this.changes = changes;
         this.notices = notices;
+        this.backlog = backlog;
         this.epoch = metadata.metadata().epoch();
     }
 
@@ -116,6 +119,10 @@ final class LogStateMachine extends StateMachineAdapter {
 
     @Override
     public void onApply(Iterator entries) {
+        backlog.apply(() -> apply(entries));
+    }
+
+    private void apply(Iterator entries) {
         while (entries.hasNext()) {
             ReplicatedLog.Context context = entries.done() instanceof Appended appended ? appended.context() : null;
             try {

@@ -84,6 +84,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     private final MetadataStorage metadata;
     private final LostState lostState;
     private final Elections elections;
+    private final ApplyBacklog backlog;
     private final SizedLogStorage storage;
     private final RaftRpcServer server;
     private final ExecutorService rpcThreads;
@@ -138,6 +139,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
                 scheduler,
                 options.electionTimeoutMillis());
         this.elections = new Elections(options.endpoint(), metadata, lostState);
+        this.backlog = new ApplyBacklog(options.electionTimeoutMillis());
         this.rpcThreads = Executors.newFixedThreadPool(RPC_THREADS, Threads.named("whatnot-raft-rpc-"));
         this.snapshotThread = Executors.newSingleThreadExecutor(Threads.named("whatnot-snapshot-"));
         this.server = new RaftRpcServer(
@@ -213,6 +215,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
                 lostState,
                 elections,
                 this::serves,
+                backlog,
                 List.of(bootstrap, rejoin, digests, levels, members, unsafeRecovery));
         if (gossip != null) {
             server.registerProcessor(gossip.processor());
@@ -282,7 +285,8 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
                 digests,
                 options.levelMax(),
                 new LeaderChanges(options.electionTimeoutMillis()),
-                notices);
+                notices,
+                backlog);
         machine = fsm;
         NodeOptions nodeOptions = nodeOptions(fsm);
         nodeOptions.setInitialConf(lastConfiguration());
@@ -349,6 +353,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
                 .with(options.transport().toNodes());
         nodeOptions.setFsm(fsm);
         nodeOptions.setNotices(notices);
+        nodeOptions.setReadyToLead(backlog::isEmpty);
         nodeOptions.setElectionTimeoutMs(options.electionTimeoutMillis());
         nodeOptions.setSnapshotIntervalSecs(0); // by size, not by time
         nodeOptions.setDisableCli(true);

@@ -37,6 +37,7 @@ final class RaftProcessors {
             LostState lostState,
             Elections elections,
             BooleanSupplier serves,
+            ApplyBacklog backlog,
             List<RpcProcessor<?>> ours) {
         // Do not notify this processor of closed streams. It would restart the numbering of the leader's requests. A
         // late response to an old request would then be matched to a new request, whose own response would be lost.
@@ -46,7 +47,7 @@ final class RaftProcessors {
         server.registerProcessor(new PingRequestProcessor(executor));
         server.registerProcessor(new ReadIndexes(executor, serves));
         server.registerProcessor(new Votes(executor, lostState, elections));
-        server.registerProcessor(new TimeoutsNow(executor, lostState));
+        server.registerProcessor(new TimeoutsNow(executor, lostState, backlog));
         ours.forEach(server::registerProcessor);
     }
 
@@ -78,18 +79,20 @@ final class RaftProcessors {
         }
     }
 
-    /** Refuses a request to become a candidate while this node's state is lost, or right after a start. */
+    /** Refuses a request to become a candidate right after a start, with lost state, or with a long backlog. */
     private static final class TimeoutsNow extends TimeoutNowRequestProcessor {
         private final LostState lostState;
+        private final ApplyBacklog backlog;
 
-        TimeoutsNow(Executor executor, LostState lostState) {
+        TimeoutsNow(Executor executor, LostState lostState, ApplyBacklog backlog) {
             super(executor);
             this.lostState = lostState;
+            this.backlog = backlog;
         }
 
         @Override
         public Message processRequest0(RaftServerService service, TimeoutNowRequest request, RpcRequestClosure done) {
-            if (lostState.isLost() || lostState.isQuiet()) {
+            if (lostState.isLost() || lostState.isQuiet() || backlog.isLong()) {
                 return TimeoutNowResponse.newBuilder()
                         .setTerm(request.getTerm())
                         .setSuccess(false)

@@ -29,7 +29,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -190,6 +194,78 @@ final class RaftLogTest {
 
         await().atMost(Duration.ofSeconds(20)).until(() -> told.applied.size() == RaftLog.QUEUE_SIZE);
         await().atMost(Duration.ofSeconds(20)).until(() -> log.counters().getOrDefault("snapshots", 0L) > 0);
+    }
+
+    /** Starts a cluster of three nodes. */
+    private Map<Told, RaftLog> startThree() throws IOException {
+        List<RaftMember> members = new ArrayList<>();
+        while (members.size() < 3) {
+            String endpoint = endpoint("127.0.0.1");
+            if (members.stream().noneMatch(member -> member.raft().equals(endpoint))) {
+                members.add(new RaftMember("n" + members.size(), endpoint, endpoint));
+            }
+        }
+        Map<Told, RaftLog> nodes = new HashMap<>();
+        for (RaftMember member : members) {
+            RaftLog log = new RaftLog(
+                    new RaftLogOptions(
+                            "shop",
+                            member.name(),
+                            member.raft(),
+                            member.raft(),
+                            members,
+                            folder.resolve(member.name()),
+                            1_000,
+                            200,
+                            100_000,
+                            64 << 20,
+                            256 << 20,
+                            false,
+                            100_000,
+                            FeatureLevel.NEWEST,
+                            false,
+                            false,
+                            0,
+                            null,
+                            NodeTransport.PLAIN_TEXT),
+                    why -> {});
+            logs.add(log);
+            nodes.put(start(log), log);
+        }
+        return nodes;
+    }
+
+    @Test
+    void aNodeThatStillAppliesOldEntriesDoesNotBecomeTheLeader() throws IOException {
+        Map<Told, RaftLog> nodes = startThree();
+        Told leader = await().atMost(Duration.ofSeconds(20))
+                .until(
+                        () -> nodes.keySet().stream()
+                                .filter(told -> told.term > 0)
+                                .findAny(),
+                        Optional::isPresent)
+                .orElseThrow();
+        RaftLog leading = Objects.requireNonNull(nodes.remove(leader));
+        List<Told> followers = List.copyOf(nodes.keySet());
+        followers.forEach(told -> told.mayApply = new CompletableFuture<>());
+        try {
+            leading.append(leader.term, new byte[1], () -> {});
+            await().atMost(Duration.ofSeconds(20))
+                    .during(Duration.ofMillis(1_500)) // longer than the election time-out
+                    .until(() -> followers.stream().allMatch(told -> told.mayApply.getNumberOfDependents() > 0));
+
+            assertThat(leading.handOver()).as("a follower took over").isFalse();
+            logs.remove(leading);
+            leading.close();
+            await().during(Duration.ofSeconds(3))
+                    .until(() ->
+                            nodes.values().stream().noneMatch(log -> log.role().equals("leader")));
+
+            followers.get(0).mayApply.complete(true);
+            awaitLeading(followers.get(0));
+        } finally {
+            followers.forEach(told -> told.mayApply.complete(true));
+        }
     }
 
     @Test

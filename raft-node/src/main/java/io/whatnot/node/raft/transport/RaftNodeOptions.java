@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.whatnot.node.raft.CommitNotices;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** JRaft's node options, plus the options of Whatnot's transport. */
@@ -13,6 +14,7 @@ public final class RaftNodeOptions extends NodeOptions {
     private final @Nullable VoteInterceptor votes;
     private final boolean logOnDisk;
     private @Nullable CommitNotices notices;
+    private BooleanSupplier readyToLead = () -> true;
     private ChannelCredentials credentials = InsecureChannelCredentials.create();
 
     /**
@@ -49,6 +51,15 @@ public final class RaftNodeOptions extends NodeOptions {
     /** Enables commit notices to followers; see {@link CommitNotices}. */
     public void setNotices(CommitNotices notices) {
         this.notices = notices;
+    }
+
+    /** While this is false, the node starts no election: it sends no pre-vote requests. */
+    public void setReadyToLead(BooleanSupplier readyToLead) {
+        this.readyToLead = readyToLead;
+    }
+
+    boolean isReadyToLead() {
+        return readyToLead.getAsBoolean();
     }
 
     /** Sets the credentials for connecting to other nodes. The default is plain text without credentials. */

@@ -128,6 +128,9 @@ public final class RaftRpcClient implements RpcClient {
         if (stopped) {
             throw new RemotingException("this node is stopping");
         }
+        if (message instanceof RequestVoteRequest vote && vote.getPreVote() && !mine.isReadyToLead()) {
+            throw new RemotingException("this node asks for votes when it has applied its log");
+        }
         String lane = lane(message);
         RaftStream.ResponseHandler answer = answering(callback, mine.logOnDisk());
         if (message instanceof RequestVoteRequest vote && !vote.getPreVote()) {
