@@ -152,7 +152,7 @@ raft:
   snapshotEntries: 100000
 
   # The node also writes a snapshot after about this size of entries. Bytes, from 65536 to 1099511627776. 0 means 1/32 of the heap, at most
-  # 64 MiB.
+  # 128 MiB.
   # Default: 0      Variable: WHATNOT_RAFT_SNAPSHOT_BYTES      Flag: --raft.snapshotBytes=
   snapshotBytes: 0
 

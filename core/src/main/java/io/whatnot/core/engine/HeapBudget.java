@@ -9,7 +9,7 @@ package io.whatnot.core.engine;
 public record HeapBudget(long heapBytes) {
     private static final long MIB = 1 << 20;
     private static final long LOG_BYTES_MAX = 512 * MIB;
-    private static final long SNAPSHOT_BYTES_MAX = 64 * MIB;
+    private static final long SNAPSHOT_BYTES_MAX = 128 * MIB;
     private static final long HISTORY_BYTES_MAX = 256 * MIB;
     private static final long WAITING_BYTES_MAX = 64 * MIB;
     private static final long SNAPSHOT_BYTES_MIN = 1 << 16;
@@ -22,7 +22,7 @@ public record HeapBudget(long heapBytes) {
         return new HeapBudget(Runtime.getRuntime().maxMemory());
     }
 
-    /** The number of log bytes after which a snapshot is taken. */
+    /** The log bytes between snapshots. A larger heap holds a larger state, whose snapshots cost more. */
     public long snapshotBytes() {
         return Math.max(SNAPSHOT_BYTES_MIN, Math.min(SNAPSHOT_BYTES_MAX, heapBytes / 32));
     }

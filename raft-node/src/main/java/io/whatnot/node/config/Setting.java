@@ -104,7 +104,7 @@ enum Setting {
     SNAPSHOT_BYTES(
             "raft.snapshotBytes",
             "0",
-            "The node also writes a snapshot after about this size of entries. 0 means 1/32 of the heap, at most 64 MiB.",
+            "The node also writes a snapshot after about this size of entries. 0 means 1/32 of the heap, at most 128 MiB.",
             1 << 16,
             1L << 40,
             Unit.BYTES),
