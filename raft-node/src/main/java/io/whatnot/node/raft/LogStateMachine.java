@@ -55,7 +55,6 @@ final class LogStateMachine extends StateMachineAdapter {
     private final int levelMax;
     private final LeaderChanges changes;
     private final CommitNotices notices;
-    private final ApplyBacklog backlog;
     private final AtomicBoolean snapshotUnderWay = new AtomicBoolean();
     /** Guards leadership notifications. They come from JRaft's thread and from threads that learn member endpoints. */
     private final Object leadership = new Object();
@@ -67,6 +66,7 @@ final class LogStateMachine extends StateMachineAdapter {
     /** The latest epoch that is on disk, or will be soon. */
     private long epoch;
 
+    private volatile boolean isApplying;
     private volatile long appliedIndex;
     private volatile long snapshotIndex;
     private volatile long bytesAfterSnapshot;
@@ -86,8 +86,7 @@ final class LogStateMachine extends StateMachineAdapter {
             ReplicaDigests digests,
             int levelMax,
             LeaderChanges changes,
-            CommitNotices notices,
-            ApplyBacklog backlog) {
+            CommitNotices notices) {
         this.listener = listener;
         this.clientEndpoint = clientEndpoint;
         this.afterApplying = afterApplying;
@@ -102,7 +101,6 @@ final class LogStateMachine extends StateMachineAdapter {
         this.levelMax = levelMax;
         this.changes = changes;
         this.notices = notices;
-        this.backlog = backlog;
         this.epoch = metadata.metadata().epoch();
     }
 
@@ -119,7 +117,17 @@ final class LogStateMachine extends StateMachineAdapter {
 
     @Override
     public void onApply(Iterator entries) {
-        backlog.apply(() -> apply(entries));
+        isApplying = true;
+        try {
+            apply(entries);
+        } finally {
+            isApplying = false;
+        }
+    }
+
+    /** Whether some committed entries are not applied yet. */
+    boolean isApplying() {
+        return isApplying;
     }
 
     private void apply(Iterator entries) {

@@ -84,7 +84,6 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     private final MetadataStorage metadata;
     private final LostState lostState;
     private final Elections elections;
-    private final ApplyBacklog backlog;
     private final SizedLogStorage storage;
     private final RaftRpcServer server;
     private final ExecutorService rpcThreads;
@@ -109,6 +108,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     private volatile @Nullable Node node;
     private volatile @Nullable LogStateMachine machine;
     private volatile @Nullable Listener listener;
+    private volatile boolean handOverFailed;
     private boolean closed;
 
     /**
@@ -139,7 +139,6 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
                 scheduler,
                 options.electionTimeoutMillis());
         this.elections = new Elections(options.endpoint(), metadata, lostState);
-        this.backlog = new ApplyBacklog(options.electionTimeoutMillis());
         this.rpcThreads = Executors.newFixedThreadPool(RPC_THREADS, Threads.named("whatnot-raft-rpc-"));
         this.snapshotThread = Executors.newSingleThreadExecutor(Threads.named("whatnot-snapshot-"));
         this.server = new RaftRpcServer(
@@ -215,7 +214,6 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
                 lostState,
                 elections,
                 this::serves,
-                backlog,
                 List.of(bootstrap, rejoin, digests, levels, members, unsafeRecovery));
         if (gossip != null) {
             server.registerProcessor(gossip.processor());
@@ -285,8 +283,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
                 digests,
                 options.levelMax(),
                 new LeaderChanges(options.electionTimeoutMillis()),
-                notices,
-                backlog);
+                notices);
         machine = fsm;
         NodeOptions nodeOptions = nodeOptions(fsm);
         nodeOptions.setInitialConf(lastConfiguration());
@@ -353,7 +350,9 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
                 .with(options.transport().toNodes());
         nodeOptions.setFsm(fsm);
         nodeOptions.setNotices(notices);
-        nodeOptions.setReadyToLead(backlog::isEmpty);
+        // A leader serves nobody until it has applied all entries, so let another node win. If none can, little time is
+        // lost: without a leader nothing more is committed, so this node finishes and then asks for votes.
+        nodeOptions.setReadyToLead(() -> !fsm.isApplying());
         nodeOptions.setElectionTimeoutMs(options.electionTimeoutMillis());
         nodeOptions.setSnapshotIntervalSecs(0); // by size, not by time
         nodeOptions.setDisableCli(true);
@@ -630,7 +629,9 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
         synchronized (this) {
             closed = true;
         }
-        handOver(); // while the other components still run
+        if (!handOverFailed) {
+            handOver(); // while the other components still run
+        }
         bootstrap.close();
         rejoin.close();
         autopilot.close();
@@ -674,7 +675,18 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
         if (running == null || !running.isLeader()) {
             return false;
         }
-        Status status = running.transferLeadershipTo(PeerId.ANY_PEER);
+        try {
+            String successor = changes.successor();
+            handOverFailed = !handOver(running, successor == null ? PeerId.ANY_PEER : PeerIds.of(successor));
+            return !handOverFailed;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private static boolean handOver(Node running, PeerId successor) throws InterruptedException {
+        Status status = running.transferLeadershipTo(successor);
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TRANSFER_MILLIS);
         while (status.isOk() && System.nanoTime() - end < 0) {
             PeerId leader = running.getLeaderId();
@@ -686,12 +698,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
             if (running.getNodeState() == com.alipay.sofa.jraft.core.State.STATE_LEADER) {
                 return false; // the other node did not take over
             }
-            try {
-                TimeUnit.MILLISECONDS.sleep(HAND_OVER_POLL_MILLIS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return false;
-            }
+            TimeUnit.MILLISECONDS.sleep(HAND_OVER_POLL_MILLIS);
         }
         return false;
     }

@@ -37,7 +37,6 @@ final class RaftProcessors {
             LostState lostState,
             Elections elections,
             BooleanSupplier serves,
-            ApplyBacklog backlog,
             List<RpcProcessor<?>> ours) {
         // Do not notify this processor of closed streams. It would restart the numbering of the leader's requests. A
         // late response to an old request would then be matched to a new request, whose own response would be lost.
@@ -47,7 +46,7 @@ final class RaftProcessors {
         server.registerProcessor(new PingRequestProcessor(executor));
         server.registerProcessor(new ReadIndexes(executor, serves));
         server.registerProcessor(new Votes(executor, lostState, elections));
-        server.registerProcessor(new TimeoutsNow(executor, lostState, backlog));
+        server.registerProcessor(new TimeoutsNow(executor, lostState));
         ours.forEach(server::registerProcessor);
     }
 
@@ -79,20 +78,18 @@ final class RaftProcessors {
         }
     }
 
-    /** Refuses a request to become a candidate right after a start, with lost state, or with a long backlog. */
+    /** Refuses a request to become a candidate while this node's state is lost, or right after a start. */
     private static final class TimeoutsNow extends TimeoutNowRequestProcessor {
         private final LostState lostState;
-        private final ApplyBacklog backlog;
 
-        TimeoutsNow(Executor executor, LostState lostState, ApplyBacklog backlog) {
+        TimeoutsNow(Executor executor, LostState lostState) {
             super(executor);
             this.lostState = lostState;
-            this.backlog = backlog;
         }
 
         @Override
         public Message processRequest0(RaftServerService service, TimeoutNowRequest request, RpcRequestClosure done) {
-            if (lostState.isLost() || lostState.isQuiet() || backlog.isLong()) {
+            if (lostState.isLost() || lostState.isQuiet()) {
                 return TimeoutNowResponse.newBuilder()
                         .setTerm(request.getTerm())
                         .setSuccess(false)

@@ -114,7 +114,6 @@ final class BrokenStreamTest {
                 lostState,
                 new Elections(self.toString(), metadata, lostState),
                 () -> true,
-                new ApplyBacklog(1_000),
                 List.of(new NodeLevels("n2", FeatureLevel.NEWEST, new HeapGauge(0), List::of, leader)));
     }
 

@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
+import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.google.protobuf.ByteString;
 import io.whatnot.core.engine.ReplicatedLog;
@@ -67,6 +71,7 @@ final class RaftLogTest {
     private static final class Told implements ReplicatedLog.Listener {
         final List<String> applied = new CopyOnWriteArrayList<>();
         volatile CompletableFuture<Boolean> mayApply = CompletableFuture.completedFuture(true);
+        String name = "";
         volatile long term;
         volatile ReplicatedLog.@Nullable Reforming reforming;
 
@@ -230,38 +235,83 @@ final class RaftLogTest {
                             NodeTransport.PLAIN_TEXT),
                     why -> {});
             logs.add(log);
-            nodes.put(start(log), log);
+            Told told = start(log);
+            told.name = member.name();
+            nodes.put(told, log);
         }
         return nodes;
     }
 
-    @Test
-    void aNodeThatStillAppliesOldEntriesDoesNotBecomeTheLeader() throws IOException {
-        Map<Told, RaftLog> nodes = startThree();
-        Told leader = await().atMost(Duration.ofSeconds(20))
+    private static Told awaitLeader(Map<Told, RaftLog> nodes) {
+        return await().atMost(Duration.ofSeconds(20))
                 .until(
                         () -> nodes.keySet().stream()
                                 .filter(told -> told.term > 0)
                                 .findAny(),
                         Optional::isPresent)
                 .orElseThrow();
-        RaftLog leading = Objects.requireNonNull(nodes.remove(leader));
-        List<Told> followers = List.copyOf(nodes.keySet());
-        followers.forEach(told -> told.mayApply = new CompletableFuture<>());
-        try {
-            leading.append(leader.term, new byte[1], () -> {});
-            await().atMost(Duration.ofSeconds(20))
-                    .during(Duration.ofMillis(1_500)) // longer than the election time-out
-                    .until(() -> followers.stream().allMatch(told -> told.mayApply.getNumberOfDependents() > 0));
+    }
 
-            assertThat(leading.handOver()).as("a follower took over").isFalse();
-            logs.remove(leading);
-            leading.close();
+    /** Appends an entry, which these followers begin to apply but don't finish. */
+    private static void holdBack(List<Told> followers, RaftLog leading) {
+        followers.forEach(told -> told.mayApply = new CompletableFuture<>());
+        leading.append(leading.term(), new byte[1], () -> {});
+        await().atMost(Duration.ofSeconds(20))
+                .until(() -> followers.stream().allMatch(told -> told.mayApply.getNumberOfDependents() > 0));
+    }
+
+    /** The leader sends nothing more. To stop it would be different: it would ask a follower to take over. */
+    private static void silenceLeader() {
+        for (Node node : NodeManager.getInstance().getNodesByGroupId(ClusterNames.raftGroup("shop"))) {
+            if (node.isLeader()) {
+                ((AbstractClientService) ((NodeImpl) node).getRpcService())
+                        .getRpcClient()
+                        .shutdown();
+            }
+        }
+    }
+
+    @Test
+    void aNodeThatStillAppliesOldEntriesStartsNoElection() throws IOException {
+        Map<Told, RaftLog> nodes = startThree();
+        RaftLog leading = Objects.requireNonNull(nodes.remove(awaitLeader(nodes)));
+        List<Told> followers = List.copyOf(nodes.keySet());
+        try {
+            holdBack(followers, leading);
+
+            silenceLeader();
             await().during(Duration.ofSeconds(3))
                     .until(() ->
                             nodes.values().stream().noneMatch(log -> log.role().equals("leader")));
 
             followers.get(0).mayApply.complete(true);
+            awaitLeading(followers.get(0));
+        } finally {
+            followers.forEach(told -> told.mayApply.complete(true));
+        }
+    }
+
+    @Test
+    void leadershipIsHandedOverOnlyToANodeThatHasAppliedItsLog() throws Exception {
+        Map<Told, RaftLog> nodes = startThree();
+        Told leader = awaitLeader(nodes);
+        RaftLog leading = Objects.requireNonNull(nodes.remove(leader));
+        List<Told> followers = List.copyOf(nodes.keySet());
+        try {
+            holdBack(followers, leading);
+            await().until(() -> !leader.applied.isEmpty());
+
+            for (Told follower : followers) {
+                CompletableFuture<ReplicatedLog.MemberOutcome> outcome = new CompletableFuture<>();
+                leading.changeMembers(
+                        new ReplicatedLog.MemberChange(ReplicatedLog.MemberChange.Action.TRANSFER, follower.name, ""),
+                        outcome::complete);
+                assertThat(outcome.get().toString()).contains(follower.name + " still applies older entries");
+            }
+
+            followers.get(0).mayApply.complete(true);
+            await().until(() -> !followers.get(0).applied.isEmpty());
+            leading.handOver();
             awaitLeading(followers.get(0));
         } finally {
             followers.forEach(told -> told.mayApply.complete(true));

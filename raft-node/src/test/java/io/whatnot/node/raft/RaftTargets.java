@@ -232,7 +232,6 @@ public final class RaftTargets {
                         lostState,
                         new Elections(endpoint, metadata, lostState),
                         () -> true,
-                        new ApplyBacklog(1_000),
                         List.of(
                                 new Bootstrap(
                                         endpoint, Founders.fixed(endpoint, voters), metadata, client, scheduler, fatal),

@@ -11,6 +11,8 @@ import io.whatnot.node.raft.Threads;
 import io.whatnot.node.raft.v1.RaftMessages.WhoResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -37,6 +39,7 @@ public final class MembershipChanges implements Autopilot.Changes {
     private static final long STEP_MILLIS = 60_000;
     private static final long CATCH_UP_MILLIS = 600_000;
     private static final long SILENT_MILLIS = 10_000;
+    private static final long SUCCESSOR_MILLIS = 500;
     private static final long POLL_MILLIS = 50;
     private static final long KNOWN_MILLIS = 2;
 
@@ -375,6 +378,9 @@ public final class MembershipChanges implements Autopilot.Changes {
             throw NotDone.later(
                     name + (view.answers() ? " has lost its data and has not caught up yet" : " does not answer"));
         }
+        if (firstUpToDate(List.of(raft)) == null) {
+            throw NotDone.later(name + " still applies older entries, and could not serve clients yet");
+        }
         Status status = consensus.transfer(raft);
         if (!status.isOk()) {
             throw NotDone.later("leadership can't be handed over to " + name + " now: " + status.getErrorMsg());
@@ -389,6 +395,33 @@ public final class MembershipChanges implements Autopilot.Changes {
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS / 10);
         }
+    }
+
+    /** Returns a voter that could serve at once as the next leader; null if there is none. Blocks for up to 500 ms. */
+    public @Nullable String successor() throws InterruptedException {
+        List<String> others =
+                consensus.voters().stream().filter(raft -> !raft.equals(self)).toList();
+        return others.isEmpty() ? null : firstUpToDate(others);
+    }
+
+    /** The first of these voters to apply all entries that this node has applied now; null if none does so soon. */
+    private @Nullable String firstUpToDate(List<String> voters) throws InterruptedException {
+        long wanted = consensus.appliedIndex();
+        BlockingQueue<String> first = new ArrayBlockingQueue<>(1);
+        for (long waited = 0; waited < SUCCESSOR_MILLIS; waited += POLL_MILLIS) {
+            for (String raft : voters) {
+                members.ask(raft).thenAccept(who -> {
+                    if (!who.getAmnesiac() && who.getAppliedIndex() >= wanted) {
+                        first.offer(raft);
+                    }
+                });
+            }
+            String found = first.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
     }
 
     // ---- helpers
