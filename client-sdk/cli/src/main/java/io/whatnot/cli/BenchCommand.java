@@ -34,7 +34,9 @@ import picocli.CommandLine.Option;
             "  CPU us/op           processor time per operation, in each process",
             "  switches per op     context switches per operation, in all processes",
             "  commands per entry  how many commands share an entry of the log",
-            "  ops/worker          operations of the slowest and the fastest worker"
+            "  ops/worker          operations of the slowest and the fastest worker",
+            "",
+            "Each benchmark explains its options, for example: whatnot bench locks --help"
         },
         subcommands = {
             BenchCommand.Locks.class,
@@ -88,7 +90,8 @@ final class BenchCommand {
         @Option(
                 names = "--csv",
                 paramLabel = "FILE",
-                description = "Also write the results to this file, with a line for each process.")
+                description =
+                        "Also write the results to this file, with a line for each process. The first result replaces the old content.")
         private @Nullable Path csv;
 
         /** What to measure, over these sessions. Refuses wrong options. */
@@ -103,7 +106,8 @@ final class BenchCommand {
             check(seconds > 0, "--seconds is " + seconds + ", but must be more than 0");
             cases(List.of()); // options that are wrong are refused before the cluster is asked for anything
             List<NamespaceManager> managers = new ArrayList<>();
-            try (ResultFile file = csv == null ? null : new ResultFile(csv)) {
+            ResultFile file = csv == null ? null : new ResultFile(csv);
+            try {
                 List<Namespace> sessions = new ArrayList<>();
                 for (int i = 0; i < clients; i++) {
                     NamespaceManager manager = connection().openAlone();

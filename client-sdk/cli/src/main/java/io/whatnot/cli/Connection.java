@@ -10,6 +10,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -136,6 +139,24 @@ final class Connection {
             throw new IllegalArgumentException("--timeout is " + seconds + ", but must be at least 1");
         }
         return seconds;
+    }
+
+    /** The options with which another process connects in the same way. It must inherit the environment. */
+    List<String> asArguments() {
+        Map<String, @Nullable Object> options = new LinkedHashMap<>();
+        options.put("--connect", endpoints);
+        options.put("--namespace", namespace);
+        options.put("--timeout", timeout);
+        options.put("--tls-ca", tlsAuthorities);
+        options.put("--tls-cert", tlsCertificate);
+        options.put("--tls-key", tlsKey);
+        options.put("--user", user);
+        options.put("--password-file", passwordFile);
+        options.put("--token-file", tokenFile);
+        return options.entrySet().stream()
+                .filter(option -> option.getValue() != null)
+                .map(option -> option.getKey() + "=" + option.getValue())
+                .toList();
     }
 
     /** In a shell all commands have the same client. */

@@ -40,6 +40,8 @@ final class Json {
             json.writeBoolean(truth);
         } else if (view instanceof Long || view instanceof Integer) {
             json.writeNumber(((Number) view).longValue());
+        } else if (view instanceof Double number) {
+            json.writeNumber(number);
         } else if (view instanceof Revision revision) {
             json.writeNumber(revision.value());
         } else if (view instanceof Token token) {

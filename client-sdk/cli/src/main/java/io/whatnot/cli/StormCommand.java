@@ -9,7 +9,11 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
@@ -28,7 +32,7 @@ import picocli.CommandLine.Option;
             "Sends many requests for a locked path, from many sessions at once. Meanwhile another"
                     + " client locks and unlocks another path, and the command measures its latency and the"
                     + " leader's heap. The requests come from a separate process. The phase before them"
-                    + " includes the start of that process. The output is always a table.",
+                    + " includes the start of that process.",
             "Fails if a request of the other client was refused, or the lock on the first path was lost."
         })
 final class StormCommand extends ConnectedCommand {
@@ -70,21 +74,49 @@ final class StormCommand extends ConnectedCommand {
             this.name = name;
         }
 
+        Map<String, Object> figures() {
+            Map<String, Object> figures = new LinkedHashMap<>();
+            figures.put("phase", name);
+            figures.put("seconds", (System.nanoTime() - begunNanos) / 1e9);
+            figures.put("locks", latency.getTotalCount());
+            if (latency.getTotalCount() > 0) {
+                figures.put("p50Micros", latency.getValueAtPercentile(50) / 1000);
+                figures.put("p99Micros", latency.getValueAtPercentile(99) / 1000);
+                figures.put("maxMicros", latency.getMaxValue() / 1000);
+            }
+            figures.put("errors", errors.sum());
+            figures.put("waitingMax", waitingMost);
+            if (heapMost > 0) {
+                figures.put("heapBytesMin", heapLeast);
+                figures.put("heapBytesMax", heapMost);
+            }
+            return figures;
+        }
+
+        private String millis(double percentile) {
+            return latency.getTotalCount() == 0
+                    ? "-"
+                    : String.format(Locale.ROOT, "%.2f", latency.getValueAtPercentile(percentile) / 1e6);
+        }
+
         String line() {
             return String.format(
                     Locale.ROOT,
-                    "%-8s %8.1f %8d %8d %8d %8d %7d %9d %10s",
+                    "%-8s %8.1f %8d %8s %8s %8s %7d %9d %10s",
                     name,
                     (System.nanoTime() - begunNanos) / 1e9,
                     latency.getTotalCount(),
-                    latency.getValueAtPercentile(50) / 1000,
-                    latency.getValueAtPercentile(99) / 1000,
-                    latency.getMaxValue() / 1000,
+                    millis(50),
+                    millis(99),
+                    millis(100),
                     errors.sum(),
                     waitingMost,
                     heapMost == 0 ? "unknown" : (heapLeast >> 20) + "-" + (heapMost >> 20));
         }
     }
+
+    /** The last line of the output as JSON. */
+    record Outcome(int requests, String refused, boolean holderKeptLock) {}
 
     private volatile Phase phase = new Phase("warm-up");
     private final LongAdder errors = new LongAdder();
@@ -109,7 +141,9 @@ final class StormCommand extends ConnectedCommand {
             cycle(connection().namespace(bystander));
             pause(Math.min(seconds, 5));
 
-            out.println("phase     seconds    locks   p50 us   p99 us   max us  errors   waiting   heap MiB");
+            if (!connection().isJson()) {
+                out.println("phase     seconds    locks   p50 ms   p99 ms   max ms  errors   waiting   heap MiB");
+            }
             next("before", out);
             pause(seconds);
             String refused = storm(out);
@@ -119,11 +153,13 @@ final class StormCommand extends ConnectedCommand {
             if (!bystanderEnded.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
                 throw new IllegalStateException("the other client still waits for its lock");
             }
-            out.println(phase.line());
+            show(phase, out);
             boolean held = eye.isHeld();
             eye.close();
-            out.println("refused: " + refused + " (of the storm's " + requests + " requests). "
-                    + (held ? "The holder kept its lock." : "The holder LOST its lock."));
+            if (!isShownAsJson(new Outcome(requests, refused, held))) {
+                out.println("refused: " + refused + " (of the storm's " + requests + " requests). "
+                        + (held ? "The holder kept its lock." : "The holder LOST its lock."));
+            }
             return held && errors.sum() == 0 ? 0 : 1;
         } finally {
             stopped = true;
@@ -133,19 +169,19 @@ final class StormCommand extends ConnectedCommand {
 
     /** Has all requests sent, and when all are in line or refused lets them wait, and leave with their sessions. */
     private String storm(PrintWriter out) throws IOException, InterruptedException {
-        Process senders = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Whatnot.class.getName(),
-                        "bench",
-                        StormSendersCommand.NAME,
-                        "--connect=" + connection().endpoints,
-                        "--namespace=" + connection().namespace,
-                        "--timeout=" + connection().timeoutSeconds(),
-                        "--requests=" + requests,
-                        "--sessions=" + sessions,
-                        HOT)
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                Whatnot.class.getName(),
+                "bench",
+                StormSendersCommand.NAME,
+                "--output=text",
+                "--requests=" + requests,
+                "--sessions=" + sessions,
+                HOT));
+        command.addAll(connection().asArguments());
+        Process senders = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (BufferedReader said = senders.inputReader(StandardCharsets.UTF_8)) {
@@ -173,7 +209,13 @@ final class StormCommand extends ConnectedCommand {
         Phase last = phase;
         phase = new Phase(name);
         if (!last.name.equals("warm-up")) {
-            out.println(last.line());
+            show(last, out);
+        }
+    }
+
+    private void show(Phase ended, PrintWriter out) {
+        if (!isShownAsJson(ended.figures())) {
+            out.println(ended.line());
             out.flush();
         }
     }

@@ -44,6 +44,7 @@ final class StormSendersCommand extends ConnectedCommand {
             for (int i = 0; i < sessions; i++) {
                 managers.add(connection().openAlone());
             }
+            managers.get(0).namespaces(); // fails if the cluster can't be reached
             say(out, "connected");
             for (int i = 0; i < requests; i++) {
                 // One that is granted was perhaps never queued: whoever held the lock has lost it.

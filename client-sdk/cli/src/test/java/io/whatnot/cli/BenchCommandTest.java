@@ -174,6 +174,39 @@ final class BenchCommandTest {
     }
 
     @Test
+    void theResultsInJsonHaveTheCostOfAnOperation() {
+        Ran ran = run("bench", "puts", "--workers=2", "--warm-up=0", "--seconds=1", "--output=json");
+        assertThat(ran.out)
+                .containsPattern("\"clientCpuMicrosPerOperation\":\\d")
+                .containsPattern("\"nodeCpuMicrosPerOperation\":\\{\"\\w+\":\\d")
+                .containsPattern("\"commandsPerEntry\":\\d");
+    }
+
+    @Test
+    void aStormInJsonHasNamedFiguresForEachPhase() {
+        Ran ran = run("bench", "storm", "--requests=2", "--sessions=1", "--seconds=0.1", "--output=json");
+        assertThat(ran.out)
+                .hasLineCount(6)
+                .startsWith("{\"phase\":\"before\",\"seconds\":")
+                .endsWith("{\"requests\":2,\"refused\":\"none\",\"holderKeptLock\":true}\n");
+    }
+
+    @Test
+    void oldResultsAreReplacedOnlyByNewResults(@TempDir Path folder) throws Exception {
+        Path file = Files.writeString(folder.resolve("results.csv"), "old results\n");
+
+        run("bench", "puts", "--workers=1", "--value-size=100000", "--csv=" + file); // the cluster refuses it
+        assertThat(file).hasContent("old results");
+
+        run("bench", "puts", "--workers=1,2", "--warm-up=0", "--seconds=0.1", "--csv=" + file);
+        assertThat(file)
+                .content()
+                .startsWith("benchmark,")
+                .contains("\nputs,1,", "\nputs,2,")
+                .doesNotContain("old");
+    }
+
+    @Test
     void aRefusalOfTheClusterIsReportedInOneLine() {
         Ran ran = run("bench", "puts", "--workers=1", "--value-size=100000");
         assertThat(ran.err).hasLineCount(1).contains("has 100000 bytes");

@@ -140,6 +140,12 @@ public record Measurement(
         latencyMillis(50).ifPresent(millis -> figures.put("p50Micros", Math.round(millis * 1000)));
         latencyMillis(99).ifPresent(millis -> figures.put("p99Micros", Math.round(millis * 1000)));
         latencyMillis(99.9).ifPresent(millis -> figures.put("p999Micros", Math.round(millis * 1000)));
+        perOperation(clientCpuMicros).ifPresent(micros -> figures.put("clientCpuMicrosPerOperation", micros));
+        Map<String, Double> nodeCpu = new LinkedHashMap<>();
+        nodes.forEach(node -> perOperation(node.cpuMicros()).ifPresent(micros -> nodeCpu.put(node.node(), micros)));
+        figures.put("nodeCpuMicrosPerOperation", nodeCpu);
+        perOperation(contextSwitches()).ifPresent(count -> figures.put("contextSwitchesPerOperation", count));
+        requestsPerEntry().ifPresent(count -> figures.put("commandsPerEntry", count));
         figures.put("workerOperationsMin", operationsMin);
         figures.put("workerOperationsMax", operationsMax);
         figures.put("steady", warmUp.steady());

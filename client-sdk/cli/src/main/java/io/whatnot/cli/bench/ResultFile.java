@@ -1,9 +1,10 @@
 package io.whatnot.cli.bench;
 
-import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
@@ -11,7 +12,7 @@ import java.util.OptionalLong;
 import java.util.StringJoiner;
 
 /** Measurements as comma-separated values: a line for each process that took part, the client first. */
-public final class ResultFile implements AutoCloseable {
+public final class ResultFile {
     private static final List<String> COLUMNS = List.of(
             "benchmark",
             "workers",
@@ -31,15 +32,19 @@ public final class ResultFile implements AutoCloseable {
             "role",
             "cpu_us_per_operation",
             "context_switches_per_operation",
-            "commands_per_entry");
+            "commands_per_entry",
+            "cluster_changed");
 
-    private final BufferedWriter out;
+    private final Path file;
+    /** The lines that are not written yet. */
+    private final List<String> lines = new ArrayList<>(List.of(String.join(",", COLUMNS)));
 
-    /** Creates the file, or empties it, and writes the header. */
+    private boolean isStarted;
+
+    /** Checks that the file can be written. Its old content stays until the first measurement is added. */
     public ResultFile(Path file) throws IOException {
-        out = Files.newBufferedWriter(file);
-        out.write(String.join(",", COLUMNS));
-        out.newLine();
+        this.file = file;
+        Files.write(file, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
     /** Writes the lines of a measurement. */
@@ -60,7 +65,9 @@ public final class ResultFile implements AutoCloseable {
                     node.contextSwitches(),
                     node.requestsPerEntry());
         }
-        out.flush();
+        Files.write(file, lines, isStarted ? StandardOpenOption.APPEND : StandardOpenOption.TRUNCATE_EXISTING);
+        lines.clear();
+        isStarted = true;
     }
 
     private void process(
@@ -69,8 +76,7 @@ public final class ResultFile implements AutoCloseable {
             String role,
             OptionalLong cpuMicros,
             OptionalLong contextSwitches,
-            OptionalDouble requestsPerEntry)
-            throws IOException {
+            OptionalDouble requestsPerEntry) {
         StringJoiner line = new StringJoiner(",")
                 .add(measured.workload())
                 .add(Integer.toString(measured.workers()))
@@ -90,9 +96,9 @@ public final class ResultFile implements AutoCloseable {
                 .add(role)
                 .add(decimal(measured.perOperation(cpuMicros)))
                 .add(decimal(measured.perOperation(contextSwitches)))
-                .add(decimal(requestsPerEntry));
-        out.write(line.toString());
-        out.newLine();
+                .add(decimal(requestsPerEntry))
+                .add(Boolean.toString(measured.clusterChanged()));
+        lines.add(line.toString());
     }
 
     private static String micros(OptionalDouble millis) {
@@ -105,10 +111,5 @@ public final class ResultFile implements AutoCloseable {
 
     private static String decimal(double value) {
         return String.format(Locale.ROOT, "%.3f", value);
-    }
-
-    @Override
-    public void close() throws IOException {
-        out.close();
     }
 }
