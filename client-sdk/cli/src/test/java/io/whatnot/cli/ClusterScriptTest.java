@@ -136,12 +136,48 @@ final class ClusterScriptTest {
     }
 
     @Test
+    void aStormUsesTheCertificatesFromTheCommandLine() throws Exception {
+        assertThat(cluster("up", "1", "--secure").code).isEqualTo(DONE);
+        Path certs = folder.resolve("local/certs");
+
+        Ran storm = run(
+                Map.of("WHATNOT_CLUSTER_DIR", folder.resolve("none").toString()),
+                "whatnot",
+                "bench",
+                "storm",
+                "--requests=2",
+                "--sessions=1",
+                "--seconds=0.1",
+                "--connect=" + Files.readString(folder.resolve("local/nodes")).split(" ", -1)[1],
+                "--tls-ca=" + certs.resolve("ca.pem"),
+                "--tls-cert=" + certs.resolve("admin.pem"),
+                "--tls-key=" + certs.resolve("admin.key"));
+
+        assertThat(storm.out).contains("refused: none");
+    }
+
+    @Test
     void theConfigurationAndTheHelpSayThatEditsAreOverwritten() throws Exception {
         assertThat(cluster("up", "1").code).isEqualTo(DONE);
 
         assertThat(Files.readAllLines(folder.resolve("local/n1/node.yaml")).get(0))
                 .contains("overwrites", "WHATNOT_*");
         assertThat(cluster("--help").out).contains("overwrites its node.yaml", "WHATNOT_*");
+    }
+
+    @Test
+    void aNodeThatWasMovedToDiskStaysThereAfterAStop() throws Exception {
+        assertThat(cluster("up", "1").code).isEqualTo(DONE);
+        assertThat(run(Map.of("WHATNOT_RAFT_LOG", "rocksdb"), "cluster", "restart", "n1").code)
+                .isEqualTo(DONE);
+        assertThat(whatnot("--timeout=60", "put", "/kept", "x").code).isEqualTo(DONE);
+
+        assertThat(cluster("stop", "n1").code).isEqualTo(DONE);
+        assertThat(pids()).noneMatch(pid -> isAlive(pid));
+
+        Ran up = cluster("up");
+        assertThat(up.code).as(up.out).isEqualTo(DONE);
+        assertThat(whatnot("get", "/kept").out).isEqualTo("x\n");
     }
 
     private static String processGroup(String pid) throws IOException {
