@@ -379,7 +379,7 @@ public final class MembershipChanges implements Autopilot.Changes {
                     name + (view.answers() ? " has lost its data and has not caught up yet" : " does not answer"));
         }
         if (firstUpToDate(List.of(raft)) == null) {
-            throw NotDone.later(name + " still applies older entries, and could not serve clients yet");
+            throw NotDone.later(name + " still applies older entries; try again when it has caught up");
         }
         Status status = consensus.transfer(raft);
         if (!status.isOk()) {
