@@ -85,7 +85,7 @@ ensure_tests_built() {
 # The same for the tests of nodes.
 ensure_fault_tests_built() {
   is_built fault-tests-built core raft-node client-sdk ||
-    alone build fault-tests-built -pl core,client-sdk,raft-node \
+    alone build fault-tests-built -pl raft-node -am \
       test-compile dependency:build-classpath -Dmdep.outputFile=target/test-class-path
 }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -97,6 +98,20 @@ final class LauncherTest {
         assertThat(run("WHATNOT_CLASS_PATH=/elsewhere/*; ensure_built; class_path; class_data_flag"))
                 .isEqualTo("/elsewhere/*\n");
         assertThat(root.resolve("builds")).doesNotExist();
+    }
+
+    /** A module that is not built must come from Maven's local repository. CI has installed it there, but a new machine has not. */
+    @Test
+    void everyScriptThatBuildsAModuleAlsoBuildsTheModulesThatItNeeds() throws IOException {
+        List<String> builds = new ArrayList<>();
+        try (Stream<Path> scripts = Files.list(root.resolve("scripts"))) {
+            for (Path script : scripts.toList()) {
+                Files.readAllLines(script).stream()
+                        .filter(line -> line.contains(" -pl ") && !line.contains(" -pl '!"))
+                        .forEach(builds::add);
+            }
+        }
+        assertThat(builds).isNotEmpty().allMatch(line -> line.contains(" -am "), "has -am");
     }
 
     private long builds() throws IOException {
