@@ -11,7 +11,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
-import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.InstallSnapshotRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
@@ -41,7 +40,7 @@ final class RaftProcessors {
         // Do not notify this processor of closed streams. It would restart the numbering of the leader's requests. A
         // late response to an old request would then be matched to a new request, whose own response would be lost.
         server.registerProcessor(new AppendEntriesRequestProcessor(executor));
-        server.registerProcessor(new GetFileRequestProcessor(executor));
+        server.registerProcessor(new SnapshotChunks(executor));
         server.registerProcessor(new InstallSnapshotRequestProcessor(executor));
         server.registerProcessor(new PingRequestProcessor(executor));
         server.registerProcessor(new ReadIndexes(executor, serves));
