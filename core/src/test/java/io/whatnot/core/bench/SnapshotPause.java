@@ -2,6 +2,7 @@ package io.whatnot.core.bench;
 
 import io.whatnot.core.state.ImageWriter;
 import io.whatnot.core.state.State;
+import io.whatnot.core.time.PacedOutputStream;
 import java.io.BufferedOutputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -55,7 +56,7 @@ public final class SnapshotPause {
     private long writeSnapshot() throws Exception {
         Path file = Files.createTempFile("whatnot-", ".image");
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), 1 << 16)) {
-            ImageWriter.write(Objects.requireNonNull(latest.get()), out);
+            ImageWriter.write(Objects.requireNonNull(latest.get()), new PacedOutputStream(out, () -> true));
             return Files.size(file);
         } finally {
             Files.delete(file);

@@ -32,6 +32,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +46,7 @@ final class LogStateMachine extends StateMachineAdapter {
     private final Function<PeerId, @Nullable String> clientEndpoint;
     private final Runnable afterApplying;
     private final Executor snapshots;
+    private final BooleanSupplier snapshotsMaySleep;
     private final FatalError fatal;
     private final DataFolder folder;
     private final MetadataStorage metadata;
@@ -78,6 +80,7 @@ final class LogStateMachine extends StateMachineAdapter {
             Function<PeerId, @Nullable String> clientEndpoint,
             Runnable afterApplying,
             Executor snapshots,
+            BooleanSupplier snapshotsMaySleep,
             FatalError fatal,
             DataFolder folder,
             LostState lostState,
@@ -91,6 +94,7 @@ final class LogStateMachine extends StateMachineAdapter {
         this.clientEndpoint = clientEndpoint;
         this.afterApplying = afterApplying;
         this.snapshots = snapshots;
+        this.snapshotsMaySleep = snapshotsMaySleep;
         this.fatal = fatal;
         this.folder = folder;
         this.metadata = folder.metadata();
@@ -340,7 +344,7 @@ final class LogStateMachine extends StateMachineAdapter {
     private Status save(State state, SnapshotWriter writer) {
         Path of = Path.of(writer.getPath());
         try {
-            SnapshotFiles.write(state, writer.getCurrentMeta(), of, folder.isOnDisk());
+            SnapshotFiles.write(state, writer.getCurrentMeta(), of, folder.isOnDisk(), snapshotsMaySleep);
         } catch (IOException e) {
             LOG.error("the snapshot can't be written to {}", of, e);
             fatal.stop("a snapshot can't be written to " + of + ": " + e.getMessage()

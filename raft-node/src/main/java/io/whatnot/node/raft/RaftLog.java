@@ -200,6 +200,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
                 members::all,
                 options.digestEntries(),
                 snapshotThread,
+                this::isLogShort,
                 ReplicaDigests.over(peerRpc, others),
                 why -> {
                     folder.distrust();
@@ -275,6 +276,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
                 this::clientEndpoint,
                 this::afterApplying,
                 snapshotThread,
+                this::isLogShort,
                 fatal,
                 folder,
                 lostState,
@@ -426,6 +428,14 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     @Override
     public boolean hasRoom() {
         return storage.bytes() < options.logBytesMax();
+    }
+
+    /**
+     * Whether a snapshot may take its time. The log holds about twice {@code snapshotBytes} when a snapshot begins, and
+     * is full at three times or more. If it grows fast, the snapshot must hurry, because only its end shortens the log.
+     */
+    private boolean isLogShort() {
+        return storage.bytes() < 5 * options.snapshotBytes() / 2;
     }
 
     @Override

@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.google.protobuf.ByteString;
 import io.whatnot.core.state.ImageWriter;
 import io.whatnot.core.state.State;
+import io.whatnot.core.time.PacedOutputStream;
 import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.v1.RaftMessages.DigestNotice;
 import io.whatnot.node.raft.v1.RaftMessages.DigestReceipt;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +52,7 @@ final class ReplicaDigests implements RpcProcessor<DigestNotice> {
     private final String self;
     private final long every;
     private final Executor executor;
+    private final BooleanSupplier maySleep;
     private final Others others;
     private final FatalError fatal;
     private final AtomicBoolean busy = new AtomicBoolean();
@@ -76,18 +79,21 @@ final class ReplicaDigests implements RpcProcessor<DigestNotice> {
      * @param members all members, including this node
      * @param every the number of entries between digests; the same on all nodes
      * @param executor computes the digests
+     * @param maySleep whether there is time to let other threads run; see {@link PacedOutputStream}
      */
     ReplicaDigests(
             String self,
             Supplier<List<String>> members,
             long every,
             Executor executor,
+            BooleanSupplier maySleep,
             Others others,
             FatalError fatal) {
         this.self = self;
         this.members = members;
         this.every = every;
         this.executor = executor;
+        this.maySleep = maySleep;
         this.others = others;
         this.fatal = fatal;
     }
@@ -119,7 +125,7 @@ final class ReplicaDigests implements RpcProcessor<DigestNotice> {
         if (index % every == 0 && busy.compareAndSet(false, true)) {
             executor.execute(() -> {
                 try {
-                    ByteString digest = digest(state);
+                    ByteString digest = digest(state, maySleep);
                     others.tell(DigestNotice.newBuilder()
                             .setNode(self)
                             .setIndex(index)
@@ -134,10 +140,11 @@ final class ReplicaDigests implements RpcProcessor<DigestNotice> {
         }
     }
 
-    static ByteString digest(State state) {
+    static ByteString digest(State state, BooleanSupplier maySleep) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            ImageWriter.write(state, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+            OutputStream out = new DigestOutputStream(OutputStream.nullOutputStream(), digest);
+            ImageWriter.write(state, new PacedOutputStream(out, maySleep));
             return ByteString.copyFrom(digest.digest());
         } catch (NoSuchAlgorithmException | IOException e) {
             throw new IllegalStateException("the digest of the state could not be computed", e);

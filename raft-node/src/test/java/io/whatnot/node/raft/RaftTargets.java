@@ -237,7 +237,8 @@ public final class RaftTargets {
                                         endpoint, Founders.fixed(endpoint, voters), metadata, client, scheduler, fatal),
                                 new Rejoin(
                                         log, lostState, endpoint, () -> true, () -> voters, client, scheduler, fatal),
-                                new ReplicaDigests(endpoint, () -> voters, 1_000, Runnable::run, notice -> {}, fatal),
+                                new ReplicaDigests(
+                                        endpoint, () -> voters, 1_000, Runnable::run, () -> false, notice -> {}, fatal),
                                 new NodeLevels("n1", FeatureLevel.NEWEST, new HeapGauge(0), List::of, client),
                                 new Members(
                                         new RaftMember("n1", "127.0.0.1:1", endpoint),

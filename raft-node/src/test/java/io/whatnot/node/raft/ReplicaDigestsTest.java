@@ -39,13 +39,15 @@ final class ReplicaDigestsTest {
                             () -> List.of(names),
                             10,
                             work::add,
+                            () -> true,
                             told::add,
                             why -> stopped.getOrDefault(name, List.of()).add(why)));
         }
     }
 
     private ReplicaDigests node(String name) {
-        return nodes.getOrDefault(name, new ReplicaDigests("", () -> List.of(""), 1, work::add, told::add, why -> {}));
+        return nodes.getOrDefault(
+                name, new ReplicaDigests("", () -> List.of(""), 1, work::add, () -> true, told::add, why -> {}));
     }
 
     /** Has all digests made, and told to everybody else. */
@@ -190,8 +192,8 @@ final class ReplicaDigestsTest {
 
     @Test
     void equalStatesHaveEqualDigestsAndOthersDont() {
-        ByteString digest = ReplicaDigests.digest(USUAL);
-        assertThat(ReplicaDigests.digest(state(5))).isEqualTo(digest);
-        assertThat(ReplicaDigests.digest(OTHER)).isNotEqualTo(digest);
+        ByteString digest = ReplicaDigests.digest(USUAL, () -> true);
+        assertThat(ReplicaDigests.digest(state(5), () -> false)).isEqualTo(digest);
+        assertThat(ReplicaDigests.digest(OTHER, () -> true)).isNotEqualTo(digest);
     }
 }

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import io.whatnot.core.state.ImageReader;
 import io.whatnot.core.state.ImageWriter;
 import io.whatnot.core.state.State;
+import io.whatnot.core.time.PacedOutputStream;
 import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
  * The files of a snapshot: the state image and its position in the log. JRaft also stores the position, in a file
@@ -34,11 +36,13 @@ public final class SnapshotFiles {
      * Writes a snapshot of the state into a folder.
      *
      * @param sync whether to sync the snapshot to disk before returning
+     * @param maySleep whether there is time to let other threads run; see {@link PacedOutputStream}
      */
-    public static void write(State state, SnapshotMeta meta, Path folder, boolean sync) throws IOException {
+    public static void write(State state, SnapshotMeta meta, Path folder, boolean sync, BooleanSupplier maySleep)
+            throws IOException {
         Path image = folder.resolve(IMAGE);
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(image), 1 << 16)) {
-            ImageWriter.write(state, out);
+            ImageWriter.write(state, new PacedOutputStream(out, maySleep));
         }
         if (sync) {
             CheckedFile.sync(image);

@@ -35,7 +35,7 @@ final class SnapshotFilesTest {
 
     @BeforeEach
     void write() throws IOException {
-        SnapshotFiles.write(state, META, folder, true);
+        SnapshotFiles.write(state, META, folder, true, () -> true);
     }
 
     private State read(SnapshotMeta meta, Collection<String> names) throws IOException {
