@@ -89,6 +89,36 @@ ensure_fault_tests_built() {
       test-compile dependency:build-classpath -Dmdep.outputFile=target/test-class-path
 }
 
+# prepare_measurement NAME: builds the load generators, and creates the folder $work. The cluster in it, the generator and the folder end with the script.
+prepare_measurement() {
+  ensure_built
+  is_built generators-built core raft-node client-sdk ||
+    alone build generators-built -pl client-sdk/cli -am test-compile dependency:build-classpath -Dmdep.outputFile=target/test-class-path
+  work=$(mktemp -d "$root/target/$1-XXXXXX")
+  cluster_dir=$work/whatnot
+  export WHATNOT_CLUSTER_DIR=$cluster_dir
+  generator=
+  trap end_measurement EXIT
+}
+
+end_measurement() {
+  if [ -n "$generator" ] && kill "$generator" 2>/dev/null; then
+    wait "$generator" || true
+  fi
+  "$root/scripts/cluster" down
+  rm -rf "$work"
+}
+
+# run_generator CLASS ARGUMENT...: runs a load generator until it ends.
+run_generator() {
+  local cli=$root/client-sdk/cli/target
+  # shellcheck disable=SC2046 # flags are words
+  "$java" $(jvm_flags) -Xmx2g -Dorg.slf4j.simpleLogger.defaultLogLevel=error -cp "$cli/test-classes:$cli/classes:$(cat "$cli/test-class-path")" \
+    "io.whatnot.cli.bench.$1" "${@:2}" &
+  generator=$!
+  wait $generator
+}
+
 # The libraries that our programs use, without duplicates.
 library_jars() {
   ls "$root"/raft-node/target/lib/*.jar "$root"/client-sdk/cli/target/lib/*.jar |

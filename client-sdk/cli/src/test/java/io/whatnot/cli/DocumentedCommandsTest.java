@@ -45,6 +45,7 @@ final class DocumentedCommandsTest {
     private static final Map<String, String> NOT_RUN = Map.ofEntries(
             Map.entry("./mvnw", "it runs this test"),
             Map.entry("docker", "needs a container engine; the build checks the image where there is one"),
+            Map.entry("scripts/catch-up", "runs for minutes"),
             Map.entry("scripts/certs", "is whatnot certs, which AccessCommandsTest runs"),
             Map.entry("scripts/cluster", "ClusterScriptTest runs each of its commands"),
             Map.entry("scripts/compare", "runs for minutes"),
