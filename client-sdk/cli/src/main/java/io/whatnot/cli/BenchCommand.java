@@ -75,6 +75,7 @@ final class BenchCommand {
 
         @Option(
                 names = "--warm-up",
+                converter = Seconds.class,
                 paramLabel = "SECONDS",
                 defaultValue = "60",
                 description = "The maximum warm-up before each measurement, in seconds. After 8 s, it ends as soon as"
@@ -83,6 +84,7 @@ final class BenchCommand {
 
         @Option(
                 names = "--seconds",
+                converter = Seconds.class,
                 defaultValue = "10",
                 description = "The time of each measurement, in seconds; default: ${DEFAULT-VALUE}.")
         private double seconds;

@@ -55,6 +55,7 @@ final class StormCommand extends ConnectedCommand {
 
     @Option(
             names = "--seconds",
+            converter = Seconds.class,
             defaultValue = "10",
             description = "The time to measure before the requests, while they wait, and after them, in seconds;"
                     + " default: ${DEFAULT-VALUE}.")

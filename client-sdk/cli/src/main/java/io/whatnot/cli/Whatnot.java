@@ -163,6 +163,7 @@ public final class Whatnot {
         commandLine.setDefaultValueProvider(defaults);
         commandLine.setOut(out);
         commandLine.setErr(err);
+        commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.setExpandAtFiles(false); // a value, or an argument of a command to run, may begin with @
         Handlers handlers = new Handlers(err);
         commandLine.setExecutionStrategy(handlers);

@@ -241,6 +241,22 @@ final class BenchCommandTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"2s", "2d", "Infinity", "1e-12", "0.0001"})
+    void secondsArePlainNumbers(String text) {
+        for (String benchmark : List.of("locks", "storm")) {
+            Ran ran = run("bench", benchmark, "--seconds", text);
+            assertThat(ran.code).isEqualTo(WRONG_USAGE);
+            assertThat(ran.err).contains("--seconds", '"' + text + "\" must be a number of seconds like 10 or 0.5");
+        }
+    }
+
+    @Test
+    void theConsistencyMayBeInLowerCase() {
+        Ran ran = run("bench", "gets", "--consistency=node", "--workers=1", "--warm-up=0", "--seconds=0.2");
+        assertThat(ran.code).as(ran.toString()).isEqualTo(DONE);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"locks", "puts", "gets", "watches", "contended", "mixed", "suite", "storm"})
     void eachBenchmarkExplainsItself(String benchmark) {
         Ran ran = run("bench", benchmark, "--help");
