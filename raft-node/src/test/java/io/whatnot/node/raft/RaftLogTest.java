@@ -292,7 +292,7 @@ final class RaftLogTest {
     }
 
     @Test
-    void leadershipIsHandedOverOnlyToANodeThatHasAppliedItsLog() throws Exception {
+    void aLeaderHandsOverToTheNodeThatHasAppliedItsLog() throws Exception {
         Map<Told, RaftLog> nodes = startThree();
         Told leader = awaitLeader(nodes);
         RaftLog leading = Objects.requireNonNull(nodes.remove(leader));
@@ -313,6 +313,25 @@ final class RaftLogTest {
             await().until(() -> !followers.get(0).applied.isEmpty());
             leading.handOver();
             awaitLeading(followers.get(0));
+        } finally {
+            followers.forEach(told -> told.mayApply.complete(true));
+        }
+    }
+
+    @Test
+    void aLeaderThatStopsHandsOverEvenIfNoNodeHasAppliedItsLog() throws Exception {
+        Map<Told, RaftLog> nodes = startThree();
+        Told leader = awaitLeader(nodes);
+        RaftLog leading = Objects.requireNonNull(nodes.remove(leader));
+        List<Told> followers = List.copyOf(nodes.keySet());
+        try {
+            holdBack(followers, leading);
+            await().until(() -> !leader.applied.isEmpty());
+            leading.handOver();
+            // These followers start no election themselves, so one can only win if the leader has asked it.
+            await().atMost(Duration.ofSeconds(20))
+                    .until(() ->
+                            nodes.values().stream().anyMatch(log -> log.role().equals("leader")));
         } finally {
             followers.forEach(told -> told.mayApply.complete(true));
         }
