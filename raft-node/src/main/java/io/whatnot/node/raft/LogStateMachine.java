@@ -57,6 +57,7 @@ final class LogStateMachine extends StateMachineAdapter {
     private final int levelMax;
     private final LeaderChanges changes;
     private final CommitNotices notices;
+    private final ReceivedSnapshots received = new ReceivedSnapshots(LOG::warn);
     private final AtomicBoolean snapshotUnderWay = new AtomicBoolean();
     /** Guards leadership notifications. They come from JRaft's thread and from threads that learn member endpoints. */
     private final Object leadership = new Object();
@@ -288,6 +289,11 @@ final class LogStateMachine extends StateMachineAdapter {
 
     // ---- snapshots
 
+    /** JRaft has started, so all further snapshots that it loads come from a leader. */
+    void started() {
+        received.started();
+    }
+
     /**
      * Takes a snapshot after the given number of entries or bytes, and whenever the log is full. JRaft keeps the
      * entries since the previous snapshot, so the log can still be full afterwards.
@@ -366,6 +372,7 @@ final class LogStateMachine extends StateMachineAdapter {
             long index = meta.getLastIncludedIndex();
             metadata.noteConfiguration(SnapshotFiles.voters(meta), self);
             listener.restored(index, state);
+            received.loaded(reader, appliedIndex, index);
             appliedIndex = index;
             snapshotIndex = index;
             lookForItself();

@@ -306,6 +306,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
             fatal.stop("its log and its snapshots do not belong together. " + folder.remedy());
             return;
         }
+        fsm.started();
         node = made;
         members.begin();
         autopilot.begin();

@@ -189,6 +189,25 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
+    void aReceivedSnapshotIsDeletedWhenTheFollowerHasANewerOne() throws Exception {
+        cluster = ProcessCluster.start(folder, 3, "--raft.log=memory", "--raft.snapshotEntries=100");
+        int leader = cluster.awaitLeader();
+        int follower = (leader + 1) % 3;
+        try (NamespaceManager client = cluster.connect("client")) {
+            Namespace ns = client.namespace("shop");
+            cluster.node(follower).kill();
+            writeEntries(ns, "while", 400);
+            cluster.restart(follower);
+            cluster.awaitCaughtUp(follower, leader);
+            assertThat(cluster.node(follower).output()).contains("Restored the state from a snapshot");
+            writeEntries(ns, "after", 200);
+            await().until(() -> cluster.counter(follower, "snapshots") > 0);
+        }
+        Path snapshots = cluster.data(follower).resolve("volatile").resolve("snapshots");
+        await().untilAsserted(() -> assertThat(snapshots.toFile().list()).hasSize(1));
+    }
+
+    @Test
     void aFollowerThatWasKilledIsTakenInAgainFromASnapshotAndServesTheSameState() throws Exception {
         cluster = ProcessCluster.start(folder, 3, "--raft.log=memory", "--raft.snapshotEntries=200");
         int leader = cluster.awaitLeader();
