@@ -63,8 +63,11 @@ public final class Bootstrap implements RpcProcessor<FoundingRequest> {
 
     /** Whether this node's disk says that the cluster exists. A node that joins a running cluster takes no part in its bootstrap. */
     public boolean isFounded() {
-        return !metadata.metadata().founders().isEmpty()
-                || metadata.metadata().membership().joined();
+        return isFounded(metadata.metadata());
+    }
+
+    private static boolean isFounded(RaftMetadata known) {
+        return !known.founders().isEmpty() || known.membership().joined();
     }
 
     /**
@@ -180,7 +183,7 @@ public final class Bootstrap implements RpcProcessor<FoundingRequest> {
         context.sendResponse(FoundingResponse.newBuilder()
                 .setNonce(known.nonce())
                 .putAllFounders(known.founders())
-                .setInCluster(isFounded())
+                .setInCluster(isFounded(known))
                 .build());
     }
 }
