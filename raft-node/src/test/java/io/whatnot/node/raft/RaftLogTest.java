@@ -59,6 +59,7 @@ final class RaftLogTest {
     private Path folder;
 
     private final List<RaftLog> logs = new ArrayList<>();
+    private final Map<String, RaftLogOptions> optionsByNode = new HashMap<>();
     private boolean onDisk;
     private long snapshotBytes = 64 << 20;
 
@@ -212,7 +213,8 @@ final class RaftLogTest {
         }
         Map<Told, RaftLog> nodes = new HashMap<>();
         for (RaftMember member : members) {
-            RaftLog log = new RaftLog(
+            optionsByNode.put(
+                    member.name(),
                     new RaftLogOptions(
                             "shop",
                             member.name(),
@@ -225,21 +227,32 @@ final class RaftLogTest {
                             100_000,
                             64 << 20,
                             256 << 20,
-                            false,
+                            onDisk,
                             100_000,
                             FeatureLevel.NEWEST,
                             false,
                             false,
                             0,
                             null,
-                            NodeTransport.PLAIN_TEXT),
-                    why -> {});
-            logs.add(log);
-            Told told = start(log);
-            told.name = member.name();
-            nodes.put(told, log);
+                            NodeTransport.PLAIN_TEXT));
+            startAmong(nodes, member.name());
         }
         return nodes;
+    }
+
+    private void startAmong(Map<Told, RaftLog> nodes, String name) throws IOException {
+        RaftLog log = new RaftLog(Objects.requireNonNull(optionsByNode.get(name)), why -> {});
+        logs.add(log);
+        Told told = start(log);
+        told.name = name;
+        nodes.put(told, log);
+    }
+
+    private static ReplicatedLog.MemberOutcome transfer(RaftLog leading, String to) {
+        CompletableFuture<ReplicatedLog.MemberOutcome> outcome = new CompletableFuture<>();
+        leading.changeMembers(
+                new ReplicatedLog.MemberChange(ReplicatedLog.MemberChange.Action.TRANSFER, to, ""), outcome::complete);
+        return outcome.join();
     }
 
     private static Told awaitLeader(Map<Told, RaftLog> nodes) {
@@ -302,11 +315,8 @@ final class RaftLogTest {
             await().until(() -> !leader.applied.isEmpty());
 
             for (Told follower : followers) {
-                CompletableFuture<ReplicatedLog.MemberOutcome> outcome = new CompletableFuture<>();
-                leading.changeMembers(
-                        new ReplicatedLog.MemberChange(ReplicatedLog.MemberChange.Action.TRANSFER, follower.name, ""),
-                        outcome::complete);
-                assertThat(outcome.get().toString()).contains(follower.name + " still applies older entries");
+                assertThat(transfer(leading, follower.name).toString())
+                        .contains(follower.name + " still applies older entries");
             }
 
             followers.get(0).mayApply.complete(true);
@@ -316,6 +326,28 @@ final class RaftLogTest {
         } finally {
             followers.forEach(told -> told.mayApply.complete(true));
         }
+    }
+
+    @Test
+    void aLeaderDoesNotTryToHandOverToANodeThatHasJustStarted() throws Exception {
+        onDisk = true;
+        Map<Told, RaftLog> nodes = startThree();
+        RaftLog leading = Objects.requireNonNull(nodes.remove(awaitLeader(nodes)));
+        leading.append(leading.term(), new byte[1], () -> {});
+        await().until(() -> nodes.keySet().stream().noneMatch(told -> told.applied.isEmpty()));
+        Told follower = nodes.keySet().iterator().next();
+        RaftLog stopped = Objects.requireNonNull(nodes.remove(follower));
+        logs.remove(stopped);
+        stopped.close();
+        startAmong(nodes, follower.name);
+
+        await().pollInterval(Duration.ofMillis(10))
+                .atMost(Duration.ofSeconds(20))
+                .until(() -> {
+                    ReplicatedLog.MemberOutcome outcome = transfer(leading, follower.name);
+                    assertThat(outcome.toString()).doesNotContain("did not become the leader");
+                    return outcome.equals(ReplicatedLog.MemberOutcome.DONE);
+                });
     }
 
     @Test

@@ -70,6 +70,9 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
         /** Whether this node has lost its state and has not recovered it yet. */
         boolean hasLostState();
 
+        /** Whether this node has just started, and so takes no part in elections yet. */
+        boolean isQuiet();
+
         /** The index of the last applied entry. */
         long appliedIndex();
 
@@ -414,6 +417,7 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
                 .setJoined(known.membership().joined())
                 .setCounted(known.membership().counted())
                 .setAmnesiac(here.hasLostState())
+                .setQuiet(here.isQuiet())
                 .setLeads(here.leads())
                 .setMember(here.counts(request.getNode()))
                 .setVoter(known.configuration().all().contains(request.getNode()))

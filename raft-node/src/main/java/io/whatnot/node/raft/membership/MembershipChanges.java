@@ -379,7 +379,7 @@ public final class MembershipChanges implements Autopilot.Changes {
                     name + (view.answers() ? " has lost its data and has not caught up yet" : " does not answer"));
         }
         if (firstUpToDate(List.of(raft)) == null) {
-            throw NotDone.later(name + " still applies older entries; try again when it has caught up");
+            throw NotDone.later(name + " still applies older entries, or has just started; try again soon");
         }
         Status status = consensus.transfer(raft);
         if (!status.isOk()) {
@@ -404,14 +404,14 @@ public final class MembershipChanges implements Autopilot.Changes {
         return others.isEmpty() ? null : firstUpToDate(others);
     }
 
-    /** The first of these voters to apply all entries that this node has applied now; null if none does so soon. */
+    /** The first of these voters that may lead and has applied all that this node has now; null if none does so soon. */
     private @Nullable String firstUpToDate(List<String> voters) throws InterruptedException {
         long wanted = consensus.appliedIndex();
         BlockingQueue<String> first = new ArrayBlockingQueue<>(1);
         for (long waited = 0; waited < SUCCESSOR_MILLIS; waited += POLL_MILLIS) {
             for (String raft : voters) {
                 members.ask(raft).thenAccept(who -> {
-                    if (!who.getAmnesiac() && who.getAppliedIndex() >= wanted) {
+                    if (!who.getAmnesiac() && !who.getQuiet() && who.getAppliedIndex() >= wanted) {
                         first.offer(raft);
                     }
                 });

@@ -67,6 +67,11 @@ public final class RaftMembership implements Members.Here, MembershipChanges.Con
     }
 
     @Override
+    public boolean isQuiet() {
+        return lostState.isQuiet();
+    }
+
+    @Override
     public long appliedIndex() {
         return log.appliedIndex();
     }

@@ -100,6 +100,11 @@ final class MembersTest {
             }
 
             @Override
+            public boolean isQuiet() {
+                return false;
+            }
+
+            @Override
             public boolean hasLostState() {
                 return false;
             }
