@@ -23,7 +23,6 @@ import org.HdrHistogram.Histogram;
  */
 public final class CatchUpMain {
     private static final int WORKERS = 16;
-    private static final int ROUNDS = 3;
     private static final long POLL_MILLIS = 250;
     private static final long WAIT_SECONDS_MAX = 300;
 
@@ -32,6 +31,7 @@ public final class CatchUpMain {
 
     private final Path clusterFolder;
     private final int elements;
+    private final int rounds;
     /** How long the latency is measured before a follower falls behind. The warm-up is a multiple of this. */
     private final long beforeMillis;
 
@@ -45,6 +45,7 @@ public final class CatchUpMain {
         clusterFolder = Path.of(args[1]);
         elements = Integer.parseInt(args[3]);
         beforeMillis = Long.parseLong(args[4]);
+        rounds = Integer.parseInt(args[5]);
         system = new ComparedWhatnot(args[2]);
         client = NamespaceManager.connect(args[2]);
         List<NodeStatus> nodes = client.nodes();
@@ -56,7 +57,8 @@ public final class CatchUpMain {
                 .node();
     }
 
-    /** The arguments are {@code scripts/cluster}, the folder and the endpoints of a new cluster, the number of elements, and {@link #beforeMillis}. */
+    /** The arguments are {@code scripts/cluster}, the folder and the endpoints of a new cluster, the number of elements,
+     * {@link #beforeMillis}, and the number of rows for each case. */
     public static void main(String[] args) {
         try {
             new CatchUpMain(args).run();
@@ -79,14 +81,14 @@ public final class CatchUpMain {
         System.out.println("| the follower was | seconds to catch up | p99 before, ms | p99 meanwhile, ms | ratio |"
                 + "\n|---|---|---|---|---|");
         TimeUnit.MILLISECONDS.sleep(5 * beforeMillis);
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int round = 0; round < rounds; round++) {
             measure("paused", "pause", "resume", locks);
         }
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int round = 0; round < rounds; round++) {
             measure("killed", "kill", "restart", locks);
         }
         giveTheFollowerItsOwnCore();
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int round = 0; round < rounds; round++) {
             measure("killed, and has its own core", "kill", "restart", locks);
         }
         stop(locks);
