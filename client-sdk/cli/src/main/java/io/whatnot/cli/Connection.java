@@ -64,7 +64,8 @@ final class Connection {
             names = "--timeout",
             scope = ScopeType.INHERIT,
             paramLabel = "SECONDS",
-            description = "The time to wait for an answer of the cluster, in seconds; default: 10, and 3 for status.")
+            description = "The time to wait for an answer of the cluster, in seconds; default: 10, 3 for status, and 60"
+                    + " for member. For restore it is at least 60.")
     private @Nullable Integer timeout;
 
     @Option(

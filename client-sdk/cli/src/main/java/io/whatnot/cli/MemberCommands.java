@@ -24,14 +24,14 @@ import picocli.CommandLine.Parameters;
             MemberCommands.Transfer.class
         })
 final class MemberCommands {
-    /** A new node may have much to catch up with. */
-    private static final int CHANGE_SECONDS_MIN = 60;
+    /** The default of --timeout. A new node may have much to catch up with. */
+    private static final int CHANGE_SECONDS = 60;
 
     /** What all of them have. */
     abstract static class OfMembers extends ConnectedCommand {
         @Override
         public Integer call() throws Exception {
-            try (NamespaceManager manager = connection().openHere(CHANGE_SECONDS_MIN)) {
+            try (NamespaceManager manager = connection().openHere(connection().timeoutSeconds(CHANGE_SECONDS))) {
                 run(manager.admin(), out());
                 return 0;
             }

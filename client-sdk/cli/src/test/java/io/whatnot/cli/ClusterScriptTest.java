@@ -180,6 +180,20 @@ final class ClusterScriptTest {
         assertThat(whatnot("get", "/kept").out).isEqualTo("x\n");
     }
 
+    @Test
+    void aTransferIsLoggedAsPlannedAndOneToAStoppedNodeEndsWithinItsTimeout() throws Exception {
+        assertThat(cluster("up", "3").code).isEqualTo(DONE);
+        assertThat(whatnot("member", "transfer", "n1").code).isEqualTo(DONE);
+        assertThat(whatnot("member", "transfer", "n2").code).isEqualTo(DONE);
+        assertThat(cluster("logs", "n2").out).contains("it has asked this node to become the leader");
+
+        assertThat(cluster("stop", "n3").code).isEqualTo(DONE);
+        long start = System.nanoTime();
+        Ran refused = whatnot("--timeout=5", "member", "transfer", "n3");
+        assertThat(refused.out).contains("n3 does not answer");
+        assertThat(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start)).isLessThan(45);
+    }
+
     private static String processGroup(String pid) throws IOException {
         String stat = Files.readString(Path.of("/proc", pid, "stat"));
         return stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[2];

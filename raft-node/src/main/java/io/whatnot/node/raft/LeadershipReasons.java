@@ -16,16 +16,21 @@ final class LeadershipReasons {
 
     /** Why this node does not follow its leader any more. */
     static String ofFollower(Status status) {
-        return status.getRaftError() == RaftError.ERAFTTIMEDOUT
-                ? "it does not answer. This node starts an election"
-                : common(status);
+        if (status.getRaftError() != RaftError.ERAFTTIMEDOUT) {
+            return common(status);
+        }
+        // JRaft has one code for both cases. A follower asks for votes without a time-out only if its leader told it
+        // to.
+        return status.getErrorMsg().contains("request_vote")
+                ? "it has asked this node to become the leader"
+                : "it does not answer. This node starts an election";
     }
 
     private static String common(Status status) {
         return switch (status.getRaftError()) {
             case EHIGHERTERMREQUEST, EHIGHERTERMRESPONSE, EVOTEFORCANDIDATE -> "another node has started an election";
             case ENEWLEADER -> "there is a new leader";
-            case ETRANSFERLEADERSHIP -> "leadership was handed over to another node";
+            case ETRANSFERLEADERSHIP -> "it is handing leadership over to another node";
             case ESHUTDOWN -> "this node is stopping";
             case ELEADERREMOVED -> "this node was removed from the cluster";
             default -> status.getErrorMsg();
