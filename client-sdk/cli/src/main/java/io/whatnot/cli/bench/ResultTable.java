@@ -58,7 +58,7 @@ public final class ResultTable {
     /** Prints what has to be known to read the lines above. */
     public void end() {
         if (unsteady) {
-            out.println("* The rate may not have been steady yet. Raise --warm-up, or run the benchmark again.");
+            out.println("* The rate may not have been steady yet. Run the benchmark again, or raise --warm-up.");
         }
         out.flush();
     }
