@@ -229,14 +229,16 @@ public final class ControlHub {
                 closed(expiry);
                 return;
             }
-            handler.gather(() -> {
-                for (V1.Call call : frame.getCallsList()) {
-                    if (over) { // perhaps cut off because of the calls before
-                        break;
-                    }
-                    call(call);
+            handler.gather(() -> reader.gather(() -> calls(frame.getCallsList())));
+        }
+
+        private void calls(List<V1.Call> calls) {
+            for (V1.Call call : calls) {
+                if (over) { // perhaps cut off because of the calls before
+                    break;
                 }
-            });
+                call(call);
+            }
         }
 
         /** A forwarder is trusted to name the user of a request, so with access control only nodes may forward. */

@@ -65,6 +65,22 @@ public final class Reader {
         this.executor = executor;
     }
 
+    /** Runs a task that makes several reads, so that the first one does not take a read index for itself alone. */
+    public void gather(Runnable reads) {
+        boolean first;
+        synchronized (this) {
+            first = !asking;
+            asking = true;
+        }
+        try {
+            reads.run();
+        } finally {
+            if (first) {
+                ask();
+            }
+        }
+    }
+
     /**
      * Answers once this node has applied all entries committed before this call.
      *

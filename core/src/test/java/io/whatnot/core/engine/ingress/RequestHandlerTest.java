@@ -359,6 +359,25 @@ final class RequestHandlerTest {
     }
 
     @Test
+    void theReadsOfOneFrameShareOneReadIndex() {
+        ann.open();
+        while (!log.readers.isEmpty()) { // the node asks for one when it starts
+            log.caughtUp();
+        }
+        V1.Read.Builder read = V1.Read.newBuilder().setConsistency(V1.Consistency.CONSISTENCY_LINEARIZABLE);
+        QueryCodec.put(read, new Query.Get("reads", AbsolutePath.ROOT));
+        V1.ControlFrame.Builder frame = V1.ControlFrame.newBuilder();
+        for (int id = 101; id <= 103; id++) {
+            frame.addCalls(V1.Call.newBuilder().setId(id).setRead(read));
+        }
+
+        Objects.requireNonNull(ann.node).frame(frame.build());
+        log.caughtUp();
+
+        assertThat(ann.answersByFrame()).containsExactly(3);
+    }
+
+    @Test
     void theFirstOfManyReadsDoesNotWaitForTheLast() {
         readTogether(300, Value.of("small"));
         assertThat(ann.answersByFrame()).containsExactly(128, 128, 44);

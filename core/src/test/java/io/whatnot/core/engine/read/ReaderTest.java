@@ -1,6 +1,7 @@
 package io.whatnot.core.engine.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whatnot.core.engine.AccessGate;
 import io.whatnot.core.engine.Answer;
@@ -61,6 +62,35 @@ class ReaderTest {
         assertThat(log.readers).hasSize(1);
         log.caughtUp();
         assertThat(sinks.answers).hasSize(3);
+        assertThat(log.readers).isEmpty();
+        reader.linearizable(X, "", sinks.sink());
+        assertThat(log.readers).hasSize(1);
+    }
+
+    @Test
+    void gatheredReadsDoNotShareAReadIndexThatWasRequestedBeforeThem() {
+        reader.linearizable(X, "", sinks.sink());
+        reader.gather(() -> reader.linearizable(X, "", sinks.sink()));
+        log.caughtUp();
+        assertThat(sinks.answers).hasSize(1);
+        log.caughtUp();
+        assertThat(sinks.answers).hasSize(2);
+    }
+
+    @Test
+    void gatheredReadsAreAnsweredAlthoughTheTaskThatMadeThemFails() {
+        assertThatThrownBy(() -> reader.gather(() -> {
+                    reader.linearizable(X, "", sinks.sink());
+                    throw new IllegalStateException("planned");
+                }))
+                .hasMessage("planned");
+        log.caughtUp();
+        assertThat(sinks.answers).hasSize(1);
+    }
+
+    @Test
+    void aFrameWithoutReadsRequestsNoReadIndexAndDoesNotStopTheNextRead() {
+        reader.gather(() -> {});
         assertThat(log.readers).isEmpty();
         reader.linearizable(X, "", sinks.sink());
         assertThat(log.readers).hasSize(1);
