@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import io.whatnot.core.engine.ReplicatedLog;
@@ -146,6 +147,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
                 Endpoints.address(options.listen()),
                 options.transport().forNodes(),
                 rpcThreads);
+        this.server.handleOnEventLoop(this::isQuick);
         this.peerRpc.configure(new RaftNodeOptions(options.cluster(), options.node() + " (peers)", null, false)
                 .with(options.transport().toNodes()));
         OwnLog own = new OwnLog();
@@ -424,6 +426,18 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
         } catch (IllegalStateException e) {
             call.fail(String.valueOf(e.getMessage()));
         }
+    }
+
+    /**
+     * Whether JRaft can handle a heartbeat without waiting. It would read a log on disk, write a new term to the disk,
+     * and wait for room in the queue of an apply thread that is far behind.
+     */
+    boolean isQuick(AppendEntriesRequest heartbeat) {
+        LogStateMachine fsm = machine;
+        return !options.logOnDisk()
+                && heartbeat.getTerm() == metadata.getTerm()
+                && fsm != null
+                && heartbeat.getCommittedIndex() - fsm.appliedIndex() < QUEUE_SIZE / 2;
     }
 
     @Override

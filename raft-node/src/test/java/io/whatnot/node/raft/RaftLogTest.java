@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.google.protobuf.ByteString;
@@ -172,6 +173,35 @@ final class RaftLogTest {
         assertThat(log.role()).isEqualTo("leader");
         assertThat(log.term()).isEqualTo(told.term);
         assertThat(log.hasRoom()).isTrue();
+    }
+
+    @Test
+    void aHeartbeatIsNotQuickIfItsTermIsNewOrTheNodeIsFarBehind() throws IOException {
+        RaftLog log = open("shop", "n1");
+        assertThat(log.isQuick(heartbeat(0, 0))).as("before the start").isFalse();
+        Told told = start(log);
+        awaitLeading(told);
+
+        assertThat(log.isQuick(heartbeat(told.term, 10))).isTrue();
+        assertThat(log.isQuick(heartbeat(told.term + 1, 10))).isFalse();
+        assertThat(log.isQuick(heartbeat(told.term, RaftLog.QUEUE_SIZE))).isFalse();
+    }
+
+    @Test
+    void noHeartbeatIsQuickIfTheLogIsOnDisk() throws IOException {
+        onDisk = true;
+        RaftLog log = open("shop", "n1");
+        Told told = start(log);
+        awaitLeading(told);
+
+        assertThat(log.isQuick(heartbeat(told.term, 0))).isFalse();
+    }
+
+    private static AppendEntriesRequest heartbeat(long term, long committedIndex) {
+        return AppendEntriesRequest.newBuilder()
+                .setTerm(term)
+                .setCommittedIndex(committedIndex)
+                .buildPartial();
     }
 
     @Test

@@ -34,14 +34,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server for streams from other nodes. It passes each stream's requests to JRaft's processors in order. Entries are
- * handled on the event loop that read them, to avoid waking another thread. Other requests run on threads that may
- * block. When a node reopens a stream, the old stream is closed first: JRaft orders appends per connection, and a late
+ * The server for streams from other nodes. It passes each stream's requests to JRaft's processors in order. Entries and
+ * quick heartbeats are handled on the event loop that read them, to avoid waking another thread. Other requests run on
+ * threads that may block. When a node reopens a stream, the old stream is closed first: JRaft orders appends per connection, and a late
  * close of the old stream must not disturb that order.
  */
 public final class RaftRpcServer implements RpcServer {
@@ -81,6 +82,8 @@ public final class RaftRpcServer implements RpcServer {
 
     private final AtomicLong strangerNanos = new AtomicLong(System.nanoTime() - STRANGER_NANOS);
 
+    private volatile Predicate<AppendEntriesRequest> isQuick = heartbeat -> false;
+
     private @Nullable BoundedListener listener;
     private @Nullable Server server;
 
@@ -95,6 +98,16 @@ public final class RaftRpcServer implements RpcServer {
         this.credentials = credentials;
         this.address = address;
         this.executor = executor;
+    }
+
+    /**
+     * Handles the heartbeats that pass the test on the event loop. Each linearizable read waits for a heartbeat, so this
+     * makes reads faster.
+     *
+     * @param isQuick whether a heartbeat needs neither the disk nor room in a queue; must not block
+     */
+    public void handleOnEventLoop(Predicate<AppendEntriesRequest> isQuick) {
+        this.isQuick = isQuick;
     }
 
     /** Begins to listen.
@@ -278,7 +291,11 @@ public final class RaftRpcServer implements RpcServer {
                 }
             };
             if (lane.equals(RaftStream.VOTE_LANE)) {
-                votes.execute(() -> processor.handleRequest(context, (T) request));
+                if (request instanceof AppendEntriesRequest heartbeat && isQuick.test(heartbeat)) {
+                    processor.handleRequest(context, (T) request);
+                } else {
+                    votes.execute(() -> processor.handleRequest(context, (T) request));
+                }
                 return;
             }
             if (request instanceof AppendEntriesRequest) {

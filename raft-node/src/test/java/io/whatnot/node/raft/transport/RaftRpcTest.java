@@ -236,15 +236,7 @@ final class RaftRpcTest {
                     .setSuccess(true)
                     .build());
         });
-        AppendEntriesRequest heartbeat = AppendEntriesRequest.newBuilder()
-                .setGroupId("test")
-                .setServerId("n1:1")
-                .setPeerId("n2:1")
-                .setTerm(1)
-                .setPrevLogTerm(0)
-                .setPrevLogIndex(0)
-                .setCommittedIndex(0)
-                .build();
+        AppendEntriesRequest heartbeat = heartbeat(1);
         AppendEntriesRequest entries =
                 heartbeat.toBuilder().setData(ByteString.copyFromUtf8("entry")).build();
 
@@ -254,6 +246,37 @@ final class RaftRpcTest {
         assertThat(connections).hasSize(2).doesNotHaveDuplicates();
         assertThat(handlers.get(0)).doesNotContain("votes");
         assertThat(handlers.get(1)).startsWith("whatnot-raft-votes-");
+    }
+
+    @Test
+    void aQuickHeartbeatIsAnsweredOnTheEventLoopWhileASlowOneWaits() throws Exception {
+        CompletableFuture<String> quickHandler = new CompletableFuture<>();
+        server.handleOnEventLoop(heartbeat -> heartbeat.getTerm() == 1);
+        on(AppendEntriesRequest.class, (context, request) -> {
+            if (request.getTerm() == 1) {
+                quickHandler.complete(Thread.currentThread().getName());
+            }
+            quickHandler.join();
+            context.sendResponse(pong(ping(request.getTerm())));
+        });
+
+        CompletableFuture<Object> slow = ask(client, peer(), heartbeat(2), PATIENT);
+        assertAnswered(ask(client, peer(), heartbeat(1), PATIENT), 1);
+
+        assertAnswered(slow, 2);
+        assertThat(quickHandler.get()).startsWith("whatnot-nodes-io");
+    }
+
+    private static AppendEntriesRequest heartbeat(long term) {
+        return AppendEntriesRequest.newBuilder()
+                .setGroupId("test")
+                .setServerId("n1:1")
+                .setPeerId("n2:1")
+                .setTerm(term)
+                .setPrevLogTerm(0)
+                .setPrevLogIndex(0)
+                .setCommittedIndex(0)
+                .build();
     }
 
     @Test
