@@ -1,9 +1,10 @@
 package io.whatnot.client.internal;
 
 import io.whatnot.core.time.Scheduler;
-import java.util.concurrent.BlockingQueue;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,7 +20,7 @@ import org.slf4j.Logger;
  *
  * <p>The executor never rejects a task. If it can't start a thread, it retries until it succeeds.
  */
-final class CallbackExecutor implements Executor {
+final class CallbackExecutor implements GatheringExecutor {
     /** How long a task may wait before more threads are started. */
     private static final long WAIT_MILLIS_MAX = 20;
     /** The threads must be able to drain the queue within this many intervals of {@link #WAIT_MILLIS_MAX}. */
@@ -35,8 +36,14 @@ final class CallbackExecutor implements Executor {
     private final int threadsUsual;
     private final int threadsMax;
 
-    private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
-    /** Tasks that wait or run. */
+    private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
+    /** How many calls of {@link #gather} are running. */
+    private final AtomicInteger gathering = new AtomicInteger();
+    /** How many queued tasks are not released to the threads yet. */
+    private final AtomicInteger held = new AtomicInteger();
+    /** One permit for each queued task that a thread may take. */
+    private final Semaphore released = new Semaphore(0);
+    /** Released tasks that wait or run. */
     private final AtomicInteger unfinished = new AtomicInteger();
 
     /** The total number of finished tasks. The next field is its value at the last check. */
@@ -70,8 +77,33 @@ final class CallbackExecutor implements Executor {
     @Override
     public void execute(Runnable action) {
         tasks.add(new Task(action, scheduler.nanoTime()));
-        if (unfinished.incrementAndGet() > threads.get()) {
-            addThread();
+        held.incrementAndGet();
+        if (gathering.get() == 0) {
+            releaseHeld();
+        }
+    }
+
+    @Override
+    public void gather(Runnable adding) {
+        gathering.incrementAndGet();
+        try {
+            adding.run();
+        } finally {
+            gathering.decrementAndGet();
+            releaseHeld();
+        }
+    }
+
+    private void releaseHeld() {
+        int count = held.getAndSet(0);
+        if (count == 0) {
+            return;
+        }
+        released.release(count);
+        for (int i = 0; i < count; i++) {
+            if (unfinished.incrementAndGet() > threads.get()) {
+                addThread();
+            }
         }
     }
 
@@ -121,7 +153,7 @@ final class CallbackExecutor implements Executor {
             }
         } finally {
             threads.decrementAndGet();
-            if (!tasks.isEmpty()) { // a task arrived while this thread was ending
+            if (released.availablePermits() > 0) { // a task arrived while this thread was ending
                 addThread();
             }
         }
@@ -130,7 +162,7 @@ final class CallbackExecutor implements Executor {
     private @Nullable Task next() {
         while (true) {
             try {
-                return tasks.poll(closed ? 0 : IDLE_MILLIS_MAX, TimeUnit.MILLISECONDS);
+                return released.tryAcquire(closed ? 0 : IDLE_MILLIS_MAX, TimeUnit.MILLISECONDS) ? tasks.remove() : null;
             } catch (InterruptedException e) {
                 // The interrupt was meant for a callback that has already ended, so the thread continues.
                 log.debug("an interrupt arrived after its callback had ended", e);
@@ -177,10 +209,11 @@ final class CallbackExecutor implements Executor {
         }
         checkLater();
         boolean waits = scheduler.nanoTime() - oldest.addedNanos >= TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS_MAX);
-        if (waits && tasks.size() > INTERVALS_MAX * pace) {
+        int waiting = released.availablePermits();
+        if (waits && waiting > INTERVALS_MAX * pace) {
             int present = threads.get();
             warnOnce(present >= threadsMax);
-            int more = Math.min(Math.max(1, present), Math.min(tasks.size(), threadsMax - present));
+            int more = Math.min(Math.max(1, present), Math.min(waiting, threadsMax - present));
             while (more > 0 && startThread()) {
                 more--;
             }

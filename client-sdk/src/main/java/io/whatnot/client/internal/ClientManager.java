@@ -79,7 +79,7 @@ public final class ClientManager implements NamespaceManager {
             Wire wire,
             Scheduler scheduler,
             InstantSource wallClock,
-            Executor callbacks,
+            GatheringExecutor callbacks,
             Executor listeners,
             Executor threads,
             int begin,

@@ -1,6 +1,7 @@
 package io.whatnot.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.time.SystemScheduler;
@@ -57,6 +58,60 @@ final class CallbackExecutorTest {
         }
         assertThat(ran.getCount()).isEqualTo(10);
         noThreads.set(false);
+        await(ran);
+    }
+
+    @Test
+    void gatheredTasksStartWhenTheLastIsAdded() {
+        CountDownLatch ran = new CountDownLatch(2);
+        executor.gather(() -> {
+            executor.execute(ran::countDown);
+            executor.execute(ran::countDown);
+            assertThat(started).hasValue(0);
+        });
+        await(ran);
+    }
+
+    @Test
+    void gatheredTasksRunAlthoughTheActionThatAddedThemFails() {
+        CountDownLatch ran = new CountDownLatch(1);
+        assertThatThrownBy(() -> executor.gather(() -> {
+                    executor.execute(ran::countDown);
+                    throw new IllegalStateException("planned");
+                }))
+                .hasMessage("planned");
+        await(ran);
+    }
+
+    @Test
+    void aGatheredTaskThatBlocksDoesNotStopTheOthers() {
+        CountDownLatch second = new CountDownLatch(1);
+        CountDownLatch first = new CountDownLatch(1);
+        executor.gather(() -> {
+            executor.execute(() -> {
+                await(second);
+                first.countDown();
+            });
+            executor.execute(second::countDown);
+        });
+        await(first);
+    }
+
+    @Test
+    void aTaskThatArrivesWhileAnotherThreadGathersIsNotLeftBehind() throws InterruptedException {
+        AtomicBoolean over = new AtomicBoolean();
+        Thread gatherer = new Thread(() -> {
+            while (!over.get()) {
+                executor.gather(() -> {});
+            }
+        });
+        CountDownLatch ran = new CountDownLatch(20_000);
+        gatherer.start();
+        for (int i = 0; i < 20_000; i++) {
+            executor.execute(ran::countDown);
+        }
+        over.set(true);
+        gatherer.join();
         await(ran);
     }
 

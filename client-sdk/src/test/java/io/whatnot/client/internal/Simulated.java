@@ -36,7 +36,7 @@ public final class Simulated {
                 wire,
                 scheduler,
                 wallClock,
-                callbacks,
+                callbacks::execute,
                 listeners,
                 callbacks,
                 0,

@@ -277,31 +277,34 @@ public final class RequestSender {
 
     // ---- responses
 
+    /** The callbacks of a frame start together. Otherwise the first one would take the core from this thread. */
     void received(ControlConnection from, V1.ControlReply frame) {
-        lock.run(deferred -> {
-            if (from.over) {
+        keeper.callbacks().gather(() -> lock.run(deferred -> received(from, frame, deferred)));
+    }
+
+    private void received(ControlConnection from, V1.ControlReply frame, DeferredActions deferred) {
+        if (from.over) {
+            return;
+        }
+        from.heardNanos = scheduler.nanoTime();
+        from.revision = Math.max(from.revision, frame.getRevision());
+        if (!from.open) {
+            connections.opened(from, deferred);
+            if (from.over) { // an unneeded standby connection was closed
                 return;
             }
-            from.heardNanos = scheduler.nanoTime();
-            from.revision = Math.max(from.revision, frame.getRevision());
-            if (!from.open) {
-                connections.opened(from, deferred);
-                if (from.over) { // an unneeded standby connection was closed
-                    return;
-                }
-            }
-            if (frame.hasLeader()) {
-                connections.leaderIs(from, frame.getLeader(), deferred);
-            }
-            long epoch = Revision.epochOf(frame.getRevision());
-            keeper.epochSeen(epoch, deferred);
-            frame.getAnswersList().forEach(answer -> answered(from, answer, frame.getRevision(), deferred));
-            frame.getPushesList().forEach(push -> keeper.pushed(push, epoch, deferred));
-            if (from == connections.current() && !(waiting.isEmpty() && urgent.isEmpty())) {
-                sendWaiting(deferred);
-            }
-            connections.leaveIfItLags(from, deferred);
-        });
+        }
+        if (frame.hasLeader()) {
+            connections.leaderIs(from, frame.getLeader(), deferred);
+        }
+        long epoch = Revision.epochOf(frame.getRevision());
+        keeper.epochSeen(epoch, deferred);
+        frame.getAnswersList().forEach(answer -> answered(from, answer, frame.getRevision(), deferred));
+        frame.getPushesList().forEach(push -> keeper.pushed(push, epoch, deferred));
+        if (from == connections.current() && !(waiting.isEmpty() && urgent.isEmpty())) {
+            sendWaiting(deferred);
+        }
+        connections.leaveIfItLags(from, deferred);
     }
 
     private void answered(ControlConnection from, V1.Answer answer, long revision, DeferredActions deferred) {

@@ -9,6 +9,7 @@ import io.whatnot.client.internal.ClientLock.DeferredActions;
 import io.whatnot.client.internal.ClientManager;
 import io.whatnot.client.internal.ClientOptions;
 import io.whatnot.client.internal.Errors;
+import io.whatnot.client.internal.GatheringExecutor;
 import io.whatnot.client.internal.RestartableTimer;
 import io.whatnot.client.internal.connection.ClusterView;
 import io.whatnot.client.internal.connection.ControlConnection;
@@ -38,7 +39,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +63,7 @@ public final class SessionKeeper {
     private final LeaseClock leaseClock;
     private final TimeBound bound;
     private final RequestSender sender;
-    private final Executor callbacks;
+    private final GatheringExecutor callbacks;
     private final RandomGenerator random;
     private final RestartableTimer nextHeartbeat;
     /** Fires when the client can no longer prove that the session is alive. */
@@ -86,7 +86,7 @@ public final class SessionKeeper {
             Scheduler scheduler,
             InstantSource wallClock,
             ClientOptions options,
-            Executor callbacks,
+            GatheringExecutor callbacks,
             RandomGenerator random) {
         this.log = options.logger(SessionKeeper.class);
         this.callbacks = callbacks;
@@ -144,7 +144,7 @@ public final class SessionKeeper {
     }
 
     /** Where users' code runs. */
-    public Executor callbacks() {
+    public GatheringExecutor callbacks() {
         return callbacks;
     }
 
