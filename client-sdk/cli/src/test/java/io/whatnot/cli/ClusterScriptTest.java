@@ -245,6 +245,9 @@ final class ClusterScriptTest {
         assertThat(unknown.out)
                 .contains("up [N] [--fresh]")
                 .endsWith("\"explode\" is not a command of scripts/cluster.\n");
+        Ran start = cluster("start", "n1");
+        assertThat(start.code).isEqualTo(FAILED);
+        assertThat(start.out).contains("scripts/cluster restart ID");
         assertThat(cluster("--help").code).isEqualTo(DONE);
         assertThat(folder.resolve("local")).doesNotExist();
     }
