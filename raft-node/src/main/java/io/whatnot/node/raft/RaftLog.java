@@ -429,12 +429,14 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     }
 
     /**
-     * Whether JRaft can handle a heartbeat without waiting. It would read a log on disk, write a new term to the disk,
-     * and wait for room in the queue of an apply thread that is far behind.
+     * Whether JRaft should be able to handle a heartbeat without waiting. It would wait for a log on disk, for the write
+     * of a term or a vote, and for room in the queue of an apply thread that is far behind. A write that starts just
+     * after this check can still delay the heartbeat.
      */
     boolean isQuick(AppendEntriesRequest heartbeat) {
         LogStateMachine fsm = machine;
         return !options.logOnDisk()
+                && !metadata.isWriting()
                 && heartbeat.getTerm() == metadata.getTerm()
                 && fsm != null
                 && heartbeat.getCommittedIndex() - fsm.appliedIndex() < QUEUE_SIZE / 2;

@@ -27,6 +27,7 @@ import io.whatnot.node.raft.transport.RaftNodeOptions;
 import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.v1.RaftMessages;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -185,6 +186,30 @@ final class RaftLogTest {
         assertThat(log.isQuick(heartbeat(told.term, 10))).isTrue();
         assertThat(log.isQuick(heartbeat(told.term + 1, 10))).isFalse();
         assertThat(log.isQuick(heartbeat(told.term, RaftLog.QUEUE_SIZE))).isFalse();
+    }
+
+    @Test
+    void noHeartbeatIsQuickWhileTheMetadataIsWritten() throws Exception {
+        RaftLog log = open("shop", "n1");
+        Told told = start(log);
+        awaitLeading(told);
+        log.append(told.term, new byte[1], () -> {});
+        await().until(() -> told.applied.size() == 1 && log.isQuick(heartbeat(told.term, 0)));
+        Path stalledDisk = folder.resolve("raft-metadata.new");
+        assertThat(new ProcessBuilder("mkfifo", stalledDisk.toString()).start().waitFor())
+                .isZero();
+
+        log.noteLongestTtl(3_600_000, () -> {});
+
+        try {
+            await().until(() -> !log.isQuick(heartbeat(told.term, 0)));
+        } finally {
+            try (InputStream written = Files.newInputStream(stalledDisk)) {
+                Files.delete(stalledDisk);
+                written.readAllBytes();
+            }
+        }
+        await().until(() -> log.isQuick(heartbeat(told.term, 0)));
     }
 
     @Test

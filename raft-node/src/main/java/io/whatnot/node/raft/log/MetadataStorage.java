@@ -29,6 +29,7 @@ public final class MetadataStorage implements RaftMetaStorage {
     private final MetadataFile file;
     private final FatalError fatal;
     private volatile RaftMetadata metadata;
+    private volatile boolean writing;
 
     public MetadataStorage(MetadataFile file, RaftMetadata metadata, FatalError fatal) {
         this.file = file;
@@ -49,12 +50,18 @@ public final class MetadataStorage implements RaftMetaStorage {
         return metadata;
     }
 
+    /** Whether a change is being written now. JRaft holds the lock of its node while it writes a term or a vote. */
+    public boolean isWriting() {
+        return writing;
+    }
+
     /** Applies a change, and returns whether it is on disk. */
     public synchronized boolean change(UnaryOperator<RaftMetadata> change) {
         RaftMetadata changed = change.apply(metadata);
         if (changed.equals(metadata)) {
             return true;
         }
+        writing = true;
         try {
             write(changed);
         } catch (IOException e) {
@@ -66,6 +73,8 @@ public final class MetadataStorage implements RaftMetaStorage {
                             : "Make the folder writable, or free disk space,")
                     + " and start the node again");
             return false;
+        } finally {
+            writing = false;
         }
         metadata = changed;
         return true;
