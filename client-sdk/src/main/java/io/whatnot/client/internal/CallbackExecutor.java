@@ -41,7 +41,7 @@ final class CallbackExecutor implements GatheringExecutor {
     private final AtomicInteger gathering = new AtomicInteger();
     /** How many queued tasks are not released to the threads yet. */
     private final AtomicInteger held = new AtomicInteger();
-    /** One permit for each queued task that a thread may take. */
+    /** One permit for each queued task that a thread may take. {@link #close} adds one for each thread. */
     private final Semaphore released = new Semaphore(0);
     /** Released tasks that wait or run. */
     private final AtomicInteger unfinished = new AtomicInteger();
@@ -123,9 +123,7 @@ final class CallbackExecutor implements GatheringExecutor {
     /** Lets threads end as soon as they have no work. Tasks that come later are still run. */
     void close() {
         closed = true;
-        for (int i = threads.get(); i > 0; i--) {
-            execute(() -> {}); // wakes a thread that waits for work
-        }
+        released.release(threads.get()); // a thread that gets a permit and finds no task ends
     }
 
     // ---- threads
@@ -153,7 +151,7 @@ final class CallbackExecutor implements GatheringExecutor {
             }
         } finally {
             threads.decrementAndGet();
-            if (released.availablePermits() > 0) { // a task arrived while this thread was ending
+            if (released.availablePermits() > 0 && !tasks.isEmpty()) { // a task arrived while this thread was ending
                 addThread();
             }
         }
@@ -162,7 +160,7 @@ final class CallbackExecutor implements GatheringExecutor {
     private @Nullable Task next() {
         while (true) {
             try {
-                return released.tryAcquire(closed ? 0 : IDLE_MILLIS_MAX, TimeUnit.MILLISECONDS) ? tasks.remove() : null;
+                return released.tryAcquire(closed ? 0 : IDLE_MILLIS_MAX, TimeUnit.MILLISECONDS) ? tasks.poll() : null;
             } catch (InterruptedException e) {
                 // The interrupt was meant for a callback that has already ended, so the thread continues.
                 log.debug("an interrupt arrived after its callback had ended", e);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.time.SystemScheduler;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -198,6 +200,30 @@ final class CallbackExecutorTest {
             });
         }
         await(ran);
+    }
+
+    @Test
+    void allIdleThreadsEndWhenItIsClosed() throws InterruptedException {
+        int count = 16;
+        CallbackExecutor many = new CallbackExecutor(LOG, scheduler, newThread, count, count);
+        Set<Thread> threads = ConcurrentHashMap.newKeySet();
+        CountDownLatch running = new CountDownLatch(count);
+        for (int i = 0; i < count; i++) {
+            many.execute(() -> {
+                threads.add(Thread.currentThread());
+                running.countDown();
+                await(running);
+            });
+        }
+        await(running);
+        Thread.sleep(200); // until the threads wait for work
+
+        many.close();
+
+        for (Thread thread : threads) {
+            thread.join(5_000);
+            assertThat(thread.isAlive()).isFalse();
+        }
     }
 
     @Test
