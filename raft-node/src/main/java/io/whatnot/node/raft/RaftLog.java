@@ -429,9 +429,8 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     }
 
     /**
-     * Whether JRaft should be able to handle a heartbeat without waiting. It would wait for a log on disk, for the write
-     * of a term or a vote, and for room in the queue of an apply thread that is far behind. A write that starts just
-     * after this check can still delay the heartbeat.
+     * Whether a heartbeat is unlikely to wait in JRaft. It may wait if the log is on disk, if a term or a vote must be
+     * saved, or if the apply thread is far behind. A write that starts just after this check can still delay it.
      */
     boolean isQuick(AppendEntriesRequest heartbeat) {
         LogStateMachine fsm = machine;
