@@ -189,6 +189,31 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
+    void aFollowerThatWasPausedDuringManySnapshotsGetsOnlyTheLatest() throws Exception {
+        cluster = ProcessCluster.start(folder, 3, "--raft.log=memory", "--raft.snapshotEntries=100");
+        int leader = cluster.awaitLeader();
+        int follower = (leader + 1) % 3;
+        try (NamespaceManager client = cluster.connect("client", leader)) {
+            Namespace ns = client.namespace("shop");
+            cluster.node(follower).pause();
+            // The leader needs some time-outs to find out that the follower needs a snapshot.
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(6);
+            while (System.nanoTime() - end < 0) {
+                writeEntries(ns, "early", 50);
+            }
+            writeEntries(ns, "late", 400);
+            // An offer waits for up to 2 s until the follower answers, so its snapshot can be that old.
+            TimeUnit.SECONDS.sleep(4);
+            cluster.node(follower).resume();
+            cluster.awaitCaughtUp(follower, leader);
+            await().until(() -> cluster.node(follower).output().contains("Restored the state"));
+        }
+        assertThat(cluster.node(follower).output())
+                .containsOnlyOnce("Restored the state from a snapshot")
+                .doesNotContain("needed another snapshot");
+    }
+
+    @Test
     void aReceivedSnapshotIsDeletedWhenTheFollowerHasANewerOne() throws Exception {
         cluster = ProcessCluster.start(folder, 3, "--raft.log=memory", "--raft.snapshotEntries=100");
         int leader = cluster.awaitLeader();

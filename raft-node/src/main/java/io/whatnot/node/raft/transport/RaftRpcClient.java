@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
@@ -140,9 +141,34 @@ public final class RaftRpcClient implements RpcClient {
         if (notices != null && message instanceof AppendEntriesRequest append && append.getEntriesCount() > 0) {
             answer = noting(notices, to, append, answer);
         }
-        long deadlineNanos = scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-        stream(lane, to, mine).send(message, answer, deadlineNanos);
+        RaftStream stream = stream(lane, to, mine);
+        if (message instanceof InstallSnapshotRequest) {
+            sendAfterPing(stream, message, answer, mine.getRpcDefaultTimeout(), timeoutMs);
+        } else {
+            send(stream, message, answer, timeoutMs);
+        }
+    }
+
+    private void send(RaftStream stream, Message message, RaftStream.ResponseHandler answer, long timeoutMillis) {
+        long deadlineNanos = scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        stream.send(message, answer, deadlineNanos);
         sweepAt(deadlineNanos);
+    }
+
+    /**
+     * Offers a snapshot only to a node that answers now. An offer is valid for minutes, so a node that was paused would
+     * load an outdated snapshot, and then need another. If the ping fails, JRaft tries again with its latest snapshot.
+     */
+    private void sendAfterPing(
+            RaftStream stream, Message offer, RaftStream.ResponseHandler answer, long pingMillis, long offerMillis) {
+        RaftStream.ResponseHandler afterPing = (pong, failure) -> {
+            if (failure == null) {
+                send(stream, offer, answer, offerMillis);
+            } else {
+                answer.complete(null, failure);
+            }
+        };
+        send(stream, PingRequest.newBuilder().setSendTimestamp(0).build(), afterPing, pingMillis);
     }
 
     private RaftStream.ResponseHandler noting(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.Connection;
@@ -15,6 +16,8 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.ByteString;
@@ -48,6 +51,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -309,6 +313,41 @@ final class RaftRpcTest {
     }
 
     // ---- the other end is not there, or does not answer
+
+    @Test
+    void aSnapshotIsOfferedOnlyToANodeThatAnswers() throws Exception {
+        List<Long> offered = new CopyOnWriteArrayList<>();
+        InstallSnapshotResponse installed =
+                InstallSnapshotResponse.newBuilder().setTerm(1).setSuccess(true).build();
+        on(InstallSnapshotRequest.class, (context, offer) -> {
+            offered.add(offer.getMeta().getLastIncludedIndex());
+            context.sendResponse(installed);
+        });
+        AtomicBoolean answers = new AtomicBoolean();
+        onPing((context, ping) -> {
+            if (answers.get()) {
+                context.sendResponse(pong(ping));
+            }
+        });
+
+        assertFails(ask(client, peer(), offer(100), PATIENT), InvokeTimeoutException.class);
+        answers.set(true);
+
+        assertThat(ask(client, peer(), offer(200), PATIENT).get(20, TimeUnit.SECONDS))
+                .isEqualTo(installed);
+        assertThat(offered).containsExactly(200L);
+    }
+
+    private static InstallSnapshotRequest offer(long index) {
+        return InstallSnapshotRequest.newBuilder()
+                .setGroupId("test")
+                .setServerId("127.0.0.1:1")
+                .setPeerId("127.0.0.1:2")
+                .setTerm(1)
+                .setUri("remote://127.0.0.1:1/1")
+                .setMeta(SnapshotMeta.newBuilder().setLastIncludedIndex(index).setLastIncludedTerm(1))
+                .build();
+    }
 
     @Test
     void whereNobodyListensARequestFailsSoon() throws Exception {
