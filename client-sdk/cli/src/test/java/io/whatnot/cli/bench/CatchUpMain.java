@@ -26,14 +26,20 @@ public final class CatchUpMain {
     private static final long POLL_MILLIS = 250;
     private static final long WAIT_SECONDS_MAX = 300;
 
+    /**
+     * Nodes write their own snapshots about twice a minute, which raises the latency as much as a catch-up does. So the
+     * normal latency is measured for long enough to contain its share of them.
+     */
+    private static final int BEFORE_IN_SETTLE_TIMES = 3;
+
     /** The start of the command line that runs {@code scripts/cluster}. */
     private final List<String> script = new ArrayList<>();
 
     private final Path clusterFolder;
     private final int elements;
     private final int rounds;
-    /** How long the latency is measured before a follower falls behind. The warm-up is a multiple of this. */
-    private final long beforeMillis;
+    /** The pause before each round. The other waiting times are multiples of this. */
+    private final long settleMillis;
 
     private final ComparedSystem system;
     private final NamespaceManager client;
@@ -44,7 +50,7 @@ public final class CatchUpMain {
         script.add(args[0]);
         clusterFolder = Path.of(args[1]);
         elements = Integer.parseInt(args[3]);
-        beforeMillis = Long.parseLong(args[4]);
+        settleMillis = Long.parseLong(args[4]);
         rounds = Integer.parseInt(args[5]);
         system = new ComparedWhatnot(args[2]);
         client = NamespaceManager.connect(args[2]);
@@ -58,7 +64,7 @@ public final class CatchUpMain {
     }
 
     /** The arguments are {@code scripts/cluster}, the folder and the endpoints of a new cluster, the number of elements,
-     * {@link #beforeMillis}, and the number of rows for each case. */
+     * {@link #settleMillis}, and the number of rounds for each case. */
     public static void main(String[] args) {
         try {
             new CatchUpMain(args).run();
@@ -80,17 +86,11 @@ public final class CatchUpMain {
         ClosedLoop locks = new ClosedLoop(ComparedWorkloads.locks(system), WORKERS);
         System.out.println("| the follower was | seconds to catch up | p99 before, ms | p99 meanwhile, ms | ratio |"
                 + "\n|---|---|---|---|---|");
-        TimeUnit.MILLISECONDS.sleep(5 * beforeMillis);
-        for (int round = 0; round < rounds; round++) {
-            measure("paused", "pause", "resume", locks);
-        }
-        for (int round = 0; round < rounds; round++) {
-            measure("killed", "kill", "restart", locks);
-        }
+        TimeUnit.MILLISECONDS.sleep(5 * settleMillis);
+        measure("paused", "pause", "resume", locks);
+        measure("killed", "kill", "restart", locks);
         giveTheFollowerItsOwnCore();
-        for (int round = 0; round < rounds; round++) {
-            measure("killed, and has its own core", "kill", "restart", locks);
-        }
+        measure("killed, and has its own core", "kill", "restart", locks);
         stop(locks);
     }
 
@@ -111,27 +111,48 @@ public final class CatchUpMain {
         script.addAll(0, List.of("taskset", "-c", String.valueOf(last)));
     }
 
+    /** Prints a row for each round, and one for the operations of all rounds together. */
     private void measure(String name, String stopCommand, String startCommand, ClosedLoop locks) throws Exception {
-        TimeUnit.MILLISECONDS.sleep(2 * beforeMillis); // the last round has made Java compile some code again
-        locks.takeLatency();
-        TimeUnit.MILLISECONDS.sleep(beforeMillis);
-        Histogram before = locks.takeLatency();
+        Histogram allBefore = new Histogram(3);
+        Histogram allMeanwhile = new Histogram(3);
+        long allNanos = 0;
+        for (int round = 0; round < rounds; round++) {
+            TimeUnit.MILLISECONDS.sleep(settleMillis); // the last round has made Java compile some code again
+            locks.takeLatency();
+            TimeUnit.MILLISECONDS.sleep(BEFORE_IN_SETTLE_TIMES * settleMillis);
+            Histogram before = locks.takeLatency();
 
-        cluster(stopCommand);
-        cutTheLog();
-        TimeUnit.MILLISECONDS.sleep(beforeMillis / 2); // until the other nodes have finished their snapshots
+            cluster(stopCommand);
+            cutTheLog();
+            TimeUnit.MILLISECONDS.sleep(settleMillis / 2); // until the other nodes have finished their snapshots
+            locks.takeLatency();
+            long nanos = catchUp(startCommand);
+            Histogram meanwhile = locks.takeLatency();
+
+            print(name, nanos, before, meanwhile);
+            allBefore.add(before);
+            allMeanwhile.add(meanwhile);
+            allNanos += nanos;
+        }
+        print("**" + name + ", all rounds**", allNanos / rounds, allBefore, allMeanwhile);
+    }
+
+    /** Starts the follower, and returns the nanoseconds until it has caught up. */
+    private long catchUp(String startCommand) throws Exception {
         long restores = restores();
-        locks.takeLatency();
         long start = System.nanoTime();
         cluster(startCommand);
         await("a snapshot on " + follower, () -> restores() > restores);
         await("the latest entries on " + follower, this::hasCaughtUp);
-        Histogram meanwhile = locks.takeLatency();
+        return System.nanoTime() - start;
+    }
+
+    private static void print(String name, long nanos, Histogram before, Histogram meanwhile) {
         System.out.printf(
                 Locale.ROOT,
                 "| %s | %.1f | %.1f | %.1f | %.2f |%n",
                 name,
-                (System.nanoTime() - start) / 1e9,
+                nanos / 1e9,
                 before.getValueAtPercentile(99) / 1e6,
                 meanwhile.getValueAtPercentile(99) / 1e6,
                 (double) meanwhile.getValueAtPercentile(99) / before.getValueAtPercentile(99));
