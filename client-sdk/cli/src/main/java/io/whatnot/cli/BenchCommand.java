@@ -14,6 +14,7 @@ import io.whatnot.core.model.Value;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,6 +107,10 @@ final class BenchCommand {
                     "--clients is " + clients + ", but must be from 1 to " + CLIENTS_MAX);
             check(warmUp >= 0, "--warm-up is " + warmUp + ", but can't be negative; 0 measures at once");
             check(seconds > 0, "--seconds is " + seconds + ", but must be more than 0");
+            Path folder = csv == null ? null : csv.toAbsolutePath().getParent();
+            check(
+                    folder == null || Files.isDirectory(folder),
+                    "--csv needs the folder " + folder + ", which does not exist; create it first");
             cases(List.of()); // options that are wrong are refused before the cluster is asked for anything
             List<NamespaceManager> managers = new ArrayList<>();
             ResultFile file = csv == null ? null : new ResultFile(csv);

@@ -224,6 +224,7 @@ final class BenchCommandTest {
     @CsvSource(
             delimiter = '|',
             value = {
+                "locks     | --csv=/no/such/a.csv | --csv needs the folder /no/such, which does not exist; create it first",
                 "locks     | --workers=0,1        | --workers has 0, but each number must be from 1 to 10000",
                 "locks     | --workers=,          | --workers needs at least one number",
                 "locks     | --clients=0          | --clients is 0, but must be from 1 to 1000",
