@@ -279,6 +279,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         usage.contextSwitches().ifPresent(switches -> status.putCounters("process_context_switches", switches));
         return status.setElements(elements)
                 .putAllCounters(counters.all())
+                .putCounters("process_start_millis", ProcessUsage.startMillis())
                 .putCounters("commits", requests.commits().count())
                 .putCounters("commit_micros", requests.commits().sumMicros())
                 .putCounters("watches_behind", watchHub.behindCount())

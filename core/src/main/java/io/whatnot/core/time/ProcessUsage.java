@@ -26,6 +26,11 @@ public record ProcessUsage(OptionalLong cpuNanos, OptionalLong contextSwitches) 
         return new ProcessUsage(readCpuNanos(), readContextSwitches());
     }
 
+    /** When this process started, in milliseconds since 1970. Samples with different starts can't be subtracted. */
+    public static long startMillis() {
+        return ManagementFactory.getRuntimeMXBean().getStartTime();
+    }
+
     private static OptionalLong readCpuNanos() {
         if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
             long nanos = system.getProcessCpuTime();

@@ -107,7 +107,7 @@ public record Measurement(
                 : OptionalLong.empty();
     }
 
-    /** Whether other nodes answer now, or one has another role or term. */
+    /** Whether other nodes answer now, or one has restarted, or has another role or term. */
     public static boolean hasChanged(List<NodeStatus> before, List<NodeStatus> after) {
         return !roles(before).equals(roles(after));
     }
@@ -115,7 +115,7 @@ public record Measurement(
     private static Set<String> roles(List<NodeStatus> nodes) {
         return nodes.stream()
                 .filter(node -> node.problem().isEmpty())
-                .map(node -> node.node() + " " + node.role() + " " + node.term())
+                .map(node -> node.node() + " " + node.role() + " " + node.term() + " " + NodeCost.startMillis(node))
                 .collect(Collectors.toSet());
     }
 

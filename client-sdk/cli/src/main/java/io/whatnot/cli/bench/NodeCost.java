@@ -35,7 +35,14 @@ record NodeCost(
     private static OptionalLong difference(NodeStatus before, NodeStatus after, String counter) {
         Long first = before.counts().get(counter);
         Long last = after.counts().get(counter);
-        return first == null || last == null || last < first ? OptionalLong.empty() : OptionalLong.of(last - first);
+        return first == null || last == null || last < first || startMillis(before) != startMillis(after)
+                ? OptionalLong.empty()
+                : OptionalLong.of(last - first);
+    }
+
+    /** When the process of the node started; 0 if it does not report that. */
+    static long startMillis(NodeStatus node) {
+        return node.counts().getOrDefault("process_start_millis", 0L);
     }
 
     OptionalDouble requestsPerEntry() {

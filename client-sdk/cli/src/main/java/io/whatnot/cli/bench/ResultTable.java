@@ -58,7 +58,8 @@ public final class ResultTable {
     /** Prints what has to be known to read the lines above. */
     public void end() {
         if (unsteady) {
-            out.println("* The rate may not have been steady yet. Run the benchmark again, or raise --warm-up.");
+            out.println("* The rate may not have been steady yet. It takes a warm-up of at least 8 s to tell."
+                    + " Run the benchmark again, or raise --warm-up.");
         }
         out.flush();
     }
