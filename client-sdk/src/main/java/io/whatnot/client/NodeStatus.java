@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param endpoint the endpoint that was asked
  * @param problem the reason if the node did not answer; otherwise empty, and all other fields are set
  * @param cluster the name of its cluster
- * @param node its name
+ * @param node its name; if it did not answer, the name that the other nodes report, or empty
  * @param role leader, follower, learner, electing; rejoining: restarted without its log, and not a normal voter yet; joining:
  *     waits to be added; replaying: has started with a log on disk, and has not applied all committed entries yet
  * @param leader the leader's endpoint for clients, if the node knows it

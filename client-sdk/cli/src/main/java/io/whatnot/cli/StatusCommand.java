@@ -4,6 +4,7 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.NodeStatus;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -40,6 +41,7 @@ final class StatusCommand extends ConnectedCommand {
             print(node, out);
         }
         if (nodes.stream().anyMatch(node -> node.role().equals("leader"))) {
+            snapshotWarnings(nodes).forEach(out::println);
             return 0;
         }
         Optional<NodeStatus> follower =
@@ -55,6 +57,22 @@ final class StatusCommand extends ConnectedCommand {
         return 1;
     }
 
+    /** A line for each node that needs entries which the leader has already deleted from its log. */
+    static List<String> snapshotWarnings(List<NodeStatus> nodes) {
+        NodeStatus leader = nodes.stream()
+                .filter(node -> node.role().equals("leader"))
+                .max(Comparator.comparingLong(NodeStatus::term))
+                .orElseThrow();
+        long entriesInLog = leader.counts().getOrDefault("log_entries", Long.MAX_VALUE);
+        return nodes.stream()
+                .filter(node -> node.problem().isEmpty() && node.cluster().equals(leader.cluster()))
+                .filter(node -> node.leader().isPresent() && leader.appliedIndex() - node.appliedIndex() > entriesInLog)
+                .map(node -> node.node() + " is " + (leader.appliedIndex() - node.appliedIndex())
+                        + " entries behind the leader, and needs a snapshot. Don't stop other nodes until it has"
+                        + " caught up.")
+                .toList();
+    }
+
     /** Whether the node follows a leader that did not answer here. */
     private static boolean followsSilent(NodeStatus node, List<NodeStatus> nodes) {
         return node.leader().isPresent()
@@ -67,7 +85,10 @@ final class StatusCommand extends ConnectedCommand {
         if (node.problem().isPresent()) {
             out.printf(
                     "%-10s %-22s %-10s  %s%n",
-                    "?", node.endpoint(), "silent", node.problem().get());
+                    node.node().isEmpty() ? "?" : node.node(),
+                    node.endpoint(),
+                    "silent",
+                    node.problem().get());
             return;
         }
         out.printf(

@@ -66,7 +66,7 @@ final class ClusterScriptTest {
         assertThat(cluster("pause", "n2")).isEqualTo(new Ran(FAILED, "Node n2 is not running.\n"));
         Ran status = cluster("status");
         assertThat(status.code).isEqualTo(DONE);
-        assertThat(status.out).contains("silent");
+        assertThat(status.out).containsPattern("(?m)^n2 +\\S+ +silent ");
         assertThat(cluster("restart", "n2").code).isEqualTo(DONE);
 
         assertThat(cluster("pause", "n2").code).isEqualTo(DONE);

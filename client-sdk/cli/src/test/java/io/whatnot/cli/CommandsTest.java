@@ -380,7 +380,8 @@ final class CommandsTest {
         Ran ran = run("status");
         assertThat(ran.code).isEqualTo(DONE);
         assertThat(ran.out).hasLineCount(4).contains("n1 ", "n2 ", "n3 ", " leader ", " follower ", "sessions ");
-        assertThat(run("status", "-v").out).contains("requests_received", "connections_cut_off");
+        assertThat(run("status", "-v").out)
+                .contains("requests_received", "connections_cut_off", "process_start_millis", "log_entries");
     }
 
     @Test

@@ -185,7 +185,8 @@ final class LogStateMachine extends StateMachineAdapter {
             }
             State.Rejoined rejoined = listener.image().rejoined(self);
             if (rejoined != null && lostState.rejoined(rejoined.incarnation(), rejoined.term())) {
-                LOG.info("Caught up. You can restart the next node now.");
+                LOG.info(
+                        "Caught up. Before you restart the next node, check with whatnot status that no node is behind.");
             }
         }
     }

@@ -41,7 +41,8 @@ final class NodeLogClusterTest {
 
             assertThat(cluster.node(follower).output())
                     .contains("Restarted with an empty log, as is normal with raft.log: memory.")
-                    .contains("Caught up. You can restart the next node now.")
+                    .contains(
+                            "Caught up. Before you restart the next node, check with whatnot status that no node is behind.")
                     // Which of the two comes first depends on which follower notices the leader's death first.
                     .containsAnyOf(
                             "No longer following " + cluster.raftEndpoint(leader) + ": it does not answer.",

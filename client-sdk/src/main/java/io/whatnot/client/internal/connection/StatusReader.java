@@ -14,6 +14,7 @@ import io.whatnot.core.wire.Wire;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,18 +55,21 @@ public final class StatusReader {
     public List<NodeStatus> read(List<String> endpoints) throws InterruptedException {
         Map<String, CompletableFuture<V1.StatusReply>> asked = new LinkedHashMap<>();
         endpoints.forEach(endpoint -> asked.put(endpoint, ask(endpoint)));
+        Map<String, String> names = new HashMap<>();
         for (CompletableFuture<V1.StatusReply> reply : List.copyOf(asked.values())) {
-            reply(reply)
-                    .ifPresent(status -> status.getMembersList().stream()
-                            .filter(member -> !member.getEndpoint().isEmpty()
-                                    && !member.getRole().equals(NO_MEMBER))
-                            .forEach(member -> asked.computeIfAbsent(member.getEndpoint(), this::ask)));
+            for (V1.Member member :
+                    reply(reply).map(V1.StatusReply::getMembersList).orElse(List.of())) {
+                if (!member.getEndpoint().isEmpty() && !member.getRole().equals(NO_MEMBER)) {
+                    names.put(member.getEndpoint(), member.getNode());
+                    asked.computeIfAbsent(member.getEndpoint(), this::ask);
+                }
+            }
         }
         List<NodeStatus> all = new ArrayList<>();
         for (Map.Entry<String, CompletableFuture<V1.StatusReply>> entry : asked.entrySet()) {
             all.add(reply(entry.getValue())
                     .map(status -> status(entry.getKey(), status))
-                    .orElseGet(() -> silent(entry.getKey(), entry.getValue())));
+                    .orElseGet(() -> silent(entry.getKey(), names.getOrDefault(entry.getKey(), ""), entry.getValue())));
         }
         return all;
     }
@@ -110,11 +114,23 @@ public final class StatusReader {
         }
     }
 
-    private NodeStatus silent(String endpoint, CompletableFuture<V1.StatusReply> asked) {
+    private NodeStatus silent(String endpoint, String name, CompletableFuture<V1.StatusReply> asked) {
         String problem = asked.handle((reply, failure) -> failure == null ? "no answer" : failure.getMessage())
                 .getNow("no answer within " + ReadableDuration.of(wait));
         return new NodeStatus(
-                endpoint, Optional.of(problem), "", "", "", Optional.empty(), 0, 0, Revision.NONE, "", 0, 0, Map.of());
+                endpoint,
+                Optional.of(problem),
+                "",
+                name,
+                "",
+                Optional.empty(),
+                0,
+                0,
+                Revision.NONE,
+                "",
+                0,
+                0,
+                Map.of());
     }
 
     private static NodeStatus status(String endpoint, V1.StatusReply reply) {
