@@ -28,7 +28,7 @@ public final class CatchUpMain {
 
     /**
      * Nodes write their own snapshots about twice a minute, which raises the latency as much as a catch-up does. So the
-     * normal latency is measured for long enough to contain its share of them.
+     * normal latency is measured for long enough to include some of them.
      */
     private static final int BEFORE_IN_SETTLE_TIMES = 3;
 
