@@ -39,6 +39,21 @@ final class FailoverTest {
     }
 
     @Test
+    void aSessionThatOpensDuringTheMoveToTheLeaderGetsItsGrantsThere() {
+        LeaseContext held =
+                cluster.await(cluster.client().namespace("shop").lease("/x").acquireAsync());
+        cluster.lead("b:2");
+        b.goSilent();
+        CompletableFuture<LeaseContext> next = ns.lease("/x").acquireAsync();
+        b.speak().hint("b:2");
+        assertThat(a.openLines()).as("both clients have moved").isZero();
+
+        held.releaseAsync().join();
+
+        assertThat(next).isCompleted();
+    }
+
+    @Test
     void aLeaderThatNobodyNamedToTheClientIsFoundByAHint() {
         ClientOptions options = cluster.options();
         ClientOptions one = new ClientOptions(

@@ -172,7 +172,7 @@ final class Connections {
             reasonToMove = lastFailure;
             log.debug("{}; trying another", lastFailure);
             candidate = connect(view.forCommands(now), deferred);
-            // A node pushes to the stream that attached last, so a second connection to it can't be a standby.
+            // A new connection to the same node always replaces the silent one, which is probably broken.
             candidate.spare = !candidate.endpoint.equals(connection.endpoint);
         }
     }
@@ -202,7 +202,7 @@ final class Connections {
         log.debug("connected to {}", now.endpoint);
         ControlConnection old = connection;
         if (now == connection) {
-            arrived(now);
+            arrived(now, deferred);
         }
         if (now != candidate || old == null) {
             return;
@@ -218,12 +218,13 @@ final class Connections {
             leaderFailures = 0;
         }
         connection = now;
-        arrived(now);
+        arrived(now, deferred);
         owner.retryLeaderless();
         dismiss(old, deferred);
     }
 
-    private void arrived(ControlConnection now) {
+    private void arrived(ControlConnection now, DeferredActions deferred) {
+        owner.attachMissing(now, deferred);
         if (lastEndpoint != null && !lastEndpoint.equals(now.endpoint)) {
             log.info("now at {} ({})", now.endpoint, reasonToMove);
         }

@@ -35,6 +35,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -426,10 +427,21 @@ public final class RequestSender {
 
     /** The first calls on a new connection: they attach this client's sessions. */
     List<V1.Call> attachments(ControlConnection to) {
+        return unattached(to).map(session -> attachCall(to, session)).toList();
+    }
+
+    /**
+     * Attaches the sessions that were opened or reclaimed on the old connection while this one was being opened.
+     * Otherwise they would get no pushes until their next command.
+     */
+    void attachMissing(ControlConnection to, DeferredActions deferred) {
+        unattached(to).forEach(session -> attach(to, session, deferred));
+    }
+
+    /** A reclaim attaches its session itself. */
+    private Stream<ClientSession> unattached(ControlConnection to) {
         return keeper.sessions().stream()
-                .filter(session -> session.reclaiming == null)
-                .map(session -> attachCall(to, session))
-                .toList();
+                .filter(session -> session.reclaiming == null && !to.attached.contains(session));
     }
 
     /** Requeues the calls in flight on an ended connection, to be resent on the next connection. */

@@ -34,7 +34,6 @@ import io.whatnot.core.wire.UnreadBytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -77,8 +76,7 @@ public final class ControlHub {
     private final Map<Long, Connection> connections = new ConcurrentSkipListMap<>();
 
     private final AtomicLong lastConnection = new AtomicLong();
-    /** Where a session's grants are pushed to: the connection that attached to it last. */
-    private final Map<Long, Connection> attached = new ConcurrentHashMap<>();
+    private final SessionStreams<Connection> attached = new SessionStreams<>();
 
     private volatile V1.Leader leader = V1.Leader.getDefaultInstance();
     private volatile Tracing tracing = Tracing.NONE;
@@ -172,8 +170,7 @@ public final class ControlHub {
     }
 
     private void push(Applied.Push push) {
-        Connection connection = attached.get(push.id().session());
-        if (connection != null) {
+        for (Connection connection : attached.of(push.id().session())) {
             connection.send(new Reply.OfPush(push));
         }
     }
@@ -183,7 +180,7 @@ public final class ControlHub {
      * see the entries that decided their queued requests.
      */
     public void restored(State state) {
-        for (Long session : attached.keySet()) {
+        for (Long session : attached.sessions()) {
             Outcomes.of(state, session).forEach(this::push);
         }
     }
@@ -471,8 +468,7 @@ public final class ControlHub {
         private void attached(long session) {
             sessions.add(session);
             if (!forwards()) {
-                // If two streams of a client wait to attach, the older stream may attach last. Keep the newer.
-                attached.merge(session, this, (old, now) -> old.number > now.number && !old.over ? old : now);
+                attached.add(session, this);
                 if (over) {
                     attached.remove(session, this);
                 }

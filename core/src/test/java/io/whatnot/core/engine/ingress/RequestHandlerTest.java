@@ -253,23 +253,42 @@ final class RequestHandlerTest {
     }
 
     @Test
-    void aGrantIsPushedWhereTheSessionIsAttachedLast() {
+    void aGrantIsPushedToEveryStreamOfTheSession() {
         LeaseId waits = annHoldsAndBobWaits();
-        Caller moved = new Caller(2);
-        moved.session = bob.session;
-        moved.connect();
-        moved.attach(bob.secret);
-        moved.replies.frames.clear();
-        bob.replies.frames.clear();
+        Caller second = secondStreamOfBob();
 
         ann.ask(new LeaseCommand.Release(1));
 
-        assertThat(bob.pushes()).isEmpty();
-        assertThat(moved.pushes())
-                .singleElement()
-                .isInstanceOfSatisfying(
-                        Result.Granted.class,
-                        granted -> assertThat(granted.id()).isEqualTo(waits));
+        assertThat(List.of(bob, second))
+                .allSatisfy(stream -> assertThat(stream.pushes())
+                        .singleElement()
+                        .isInstanceOfSatisfying(
+                                Result.Granted.class,
+                                granted -> assertThat(granted.id()).isEqualTo(waits)));
+    }
+
+    /** A client opens a second stream when its node is silent, and closes it if the first stream answers again. */
+    @Test
+    void aStreamStillGetsGrantsAfterANewerStreamOfItsSessionHasClosed() {
+        annHoldsAndBobWaits();
+        Caller second = secondStreamOfBob();
+        second.disconnect();
+
+        ann.ask(new LeaseCommand.Release(1));
+
+        assertThat(bob.pushes()).singleElement().isInstanceOf(Result.Granted.class);
+        assertThat(second.pushes()).isEmpty();
+    }
+
+    private Caller secondStreamOfBob() {
+        Caller second = new Caller(2);
+        second.session = bob.session;
+        second.connect();
+        second.attach(bob.secret);
+        second.attach(bob.secret); // must not double the pushes
+        second.replies.frames.clear();
+        bob.replies.frames.clear();
+        return second;
     }
 
     @Test
@@ -549,6 +568,10 @@ final class RequestHandlerTest {
                     .frame(V1.ControlFrame.newBuilder()
                             .setHello(V1.Hello.getDefaultInstance())
                             .build());
+        }
+
+        void disconnect() {
+            Objects.requireNonNull(node).closed(StreamFailure.CLOSED);
         }
 
         void open() {

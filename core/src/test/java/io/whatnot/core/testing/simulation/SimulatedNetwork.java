@@ -55,6 +55,7 @@ public final class SimulatedNetwork {
     private final String user;
     private long frames;
     private long lastLine;
+    private long handshakeNanosMax;
 
     /**
      * A network of nobody.
@@ -121,6 +122,11 @@ public final class SimulatedNetwork {
     /** Nothing gets from one to the other for a while. */
     public void cut(String from, String to, long forNanos) {
         cutUntil.merge(new Link(from, to), simulation.nanos() + forNanos, Math::max);
+    }
+
+    /** From now on, opening a connection takes a random extra time, as a TLS handshake does. */
+    public void slowDownHandshakes(long nanosMax) {
+        handshakeNanosMax = nanosMax;
     }
 
     /** All cuts and delays are over, and whoever has a line that is broken finds out. */
@@ -223,6 +229,9 @@ public final class SimulatedNetwork {
             return line.toServer;
         }
         long arrives = simulation.nanos() + delay(client.name(), endpoint);
+        if (handshakeNanosMax > 0) {
+            arrives += chance.nextLong(handshakeNanosMax);
+        }
         line.toServer.lastArrivalNanos = arrives;
         host.process.after(arrives - simulation.nanos(), () -> line.accept(serve.apply(host.engine)));
         return line.toServer;
