@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import io.whatnot.core.engine.ReplicatedLog;
@@ -21,6 +22,7 @@ import io.whatnot.core.wire.Endpoints;
 import io.whatnot.node.raft.gossip.Gossip;
 import io.whatnot.node.raft.log.DataFolder;
 import io.whatnot.node.raft.log.LostState;
+import io.whatnot.node.raft.log.MemoryAppends;
 import io.whatnot.node.raft.log.MetadataStorage;
 import io.whatnot.node.raft.log.RaftMetadata;
 import io.whatnot.node.raft.log.RaftMetadata.Voters;
@@ -214,6 +216,9 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
         RaftProcessors.register(
                 server,
                 rpcThreads,
+                folder.isOnDisk()
+                        ? new AppendEntriesRequestProcessor(rpcThreads)
+                        : new MemoryAppends(rpcThreads, storage),
                 lostState,
                 elections,
                 this::serves,

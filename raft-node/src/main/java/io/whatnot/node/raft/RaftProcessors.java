@@ -33,13 +33,14 @@ final class RaftProcessors {
     static void register(
             RaftRpcServer server,
             Executor executor,
+            AppendEntriesRequestProcessor appends,
             LostState lostState,
             Elections elections,
             BooleanSupplier serves,
             List<RpcProcessor<?>> ours) {
         // Do not notify this processor of closed streams. It would restart the numbering of the leader's requests. A
         // late response to an old request would then be matched to a new request, whose own response would be lost.
-        server.registerProcessor(new AppendEntriesRequestProcessor(executor));
+        server.registerProcessor(appends);
         server.registerProcessor(new SnapshotChunks(executor));
         server.registerProcessor(new InstallSnapshotRequestProcessor(executor));
         server.registerProcessor(new PingRequestProcessor(executor));

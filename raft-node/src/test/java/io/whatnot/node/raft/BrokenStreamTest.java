@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -111,6 +112,7 @@ final class BrokenStreamTest {
         RaftProcessors.register(
                 server,
                 threads,
+                new AppendEntriesRequestProcessor(threads),
                 lostState,
                 new Elections(self.toString(), metadata, lostState),
                 () -> true,

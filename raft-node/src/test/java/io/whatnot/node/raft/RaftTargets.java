@@ -2,6 +2,7 @@ package io.whatnot.node.raft;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.whatnot.core.model.FeatureLevel;
@@ -229,6 +230,7 @@ public final class RaftTargets {
                 RaftProcessors.register(
                         server,
                         Runnable::run,
+                        new AppendEntriesRequestProcessor(Runnable::run),
                         lostState,
                         new Elections(endpoint, metadata, lostState),
                         () -> true,
