@@ -58,6 +58,25 @@ final class PushOrderTest {
     }
 
     @Test
+    void anOldPushFromANodeThatLagsDoesNotHideTheLeadersGrant() {
+        LeaseContext held = others.lease("/x").acquireAsync().join();
+        CompletableFuture<LeaseContext> wait = ns.lease("/x").acquireAsync();
+        FakeCall asked = a.calls(FakeCall.of(LeaseCommand.Acquire.class)).get(1);
+        Result queued = asked.carryOut();
+        cluster.holdPushesBack();
+        held.releaseAsync().join();
+        delayTheNextAnswer();
+        a.breakLines();
+        cluster.clock.passMillis(500); // the client connects and asks again
+        assertThat(answers).hasSize(1);
+
+        a.push(asked.session(), asked.sequence(), queued);
+        answersArrive();
+
+        assertThat(wait).isCompleted();
+    }
+
+    @Test
     void aClaimThatIsGrantedBeforeTheAnswerQueuedArrivesIsHeld() throws Exception {
         ns.pool("/quota").create(1);
         SemaphoreClaim held = others.pool("/quota").claim(1).acquireAsync().join();

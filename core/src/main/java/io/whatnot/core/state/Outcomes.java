@@ -15,10 +15,16 @@ import java.util.Objects;
 public final class Outcomes {
     private Outcomes() {}
 
-    /** Returns a push for each lease, waiting request and unacknowledged ending, or one if the session has ended. */
+    /**
+     * Returns a push for each lease, waiting request and unacknowledged ending, or one if the session has ended. Returns
+     * none if the session is newer than the state, or may still be reclaimed.
+     */
     public static List<Applied.Push> of(State state, long id) {
         Session session = state.sessions.get(id);
         if (session == null) {
+            if (id > state.revision() || state.mayBeReclaimed(id)) {
+                return List.of();
+            }
             return List.of(new Applied.Push(
                     new LeaseId(id, 0), new Refused(ErrorCode.SESSION_EXPIRED, "session " + id + " has ended")));
         }

@@ -128,6 +128,9 @@ public final class LeaseTicket implements Handler {
 
     /** Handles a pushed result, and drops the pending call because its answer is no longer needed. */
     public void pushed(Result result, DeferredActions deferred) {
+        if (queued && result instanceof Result.Queued) {
+            return; // The node may lag. Keep a repeated request, because the leader's answer can be the grant.
+        }
         if (call != null) {
             keeper.sender().drop(call);
             session().unanswered.remove(sequence);

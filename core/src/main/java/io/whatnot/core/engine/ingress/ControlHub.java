@@ -161,17 +161,15 @@ public final class ControlHub {
 
     /** Pushes the outcomes of queued requests in an applied entry to the attached sessions. */
     public void applied(Applied applied) {
-        for (Applied.Push push : applied.pushes()) {
-            push(push);
-            if (push.id().sequence() == 0) {
-                attached.remove(push.id().session());
-            }
-        }
+        applied.pushes().forEach(this::push);
     }
 
     private void push(Applied.Push push) {
         for (Connection connection : attached.of(push.id().session())) {
             connection.send(new Reply.OfPush(push));
+        }
+        if (push.id().sequence() == 0) { // the session has ended
+            attached.remove(push.id().session());
         }
     }
 

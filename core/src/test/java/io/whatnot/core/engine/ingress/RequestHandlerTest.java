@@ -14,6 +14,7 @@ import io.whatnot.core.engine.leader.MemoryLimit;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.AuditRecord;
+import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ElementCommand.Condition;
@@ -315,6 +316,41 @@ final class RequestHandlerTest {
         log.listener().restored(9, elsewhere);
 
         assertThat(bob.pushes()).singleElement().isInstanceOf(Result.Queued.class);
+    }
+
+    /** A follower attaches a session when the leader has answered, which can be long before it has the entry. */
+    @Test
+    void aSnapshotFromBeforeASessionOpenedDoesNotEndTheSession() {
+        ann.open();
+        State before = engine.image();
+        bob.open();
+
+        log.listener().restored(9, before);
+
+        assertThat(bob.pushes()).isEmpty();
+    }
+
+    @Test
+    void aSnapshotOfANewEpochDoesNotEndASessionThatCanBeReclaimed() {
+        bob.open();
+        NamespaceStateMachine other = new NamespaceStateMachine();
+        other.apply(new Entry(0, List.of(new Request(0, 0, 0, List.of(), "", new ClusterCommand.Epoch(5, 60_000)))));
+        assertThat(other.state().mayBeReclaimed(bob.session)).isTrue();
+
+        log.listener().restored(9, other.state());
+
+        assertThat(bob.pushes()).isEmpty();
+    }
+
+    @Test
+    void theEndOfASessionInASnapshotIsPushedOnce() {
+        bob.open();
+        State closed = after(new Request(bob.session, 1, 1, List.of(), "", new SessionCommand.Close()));
+
+        log.listener().restored(9, closed);
+        log.listener().restored(10, closed);
+
+        assertThat(bob.pushes()).singleElement().isInstanceOf(Result.Refused.class);
     }
 
     private LeaseId annHoldsAndBobWaits() {
