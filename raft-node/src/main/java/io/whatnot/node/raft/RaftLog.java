@@ -345,7 +345,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
      * Sets the folder for the diagnostic files that JRaft writes on SIGUSR2; the default is the working directory. The
      * folder is set once, before the first node of the process starts.
      */
-    static void keepDescriptionsIn(Path folder) {
+    public static void keepDescriptionsIn(Path folder) {
         for (String what : new String[] {"node.describe", "node.metrics", "thread.pool.metrics"}) {
             String property = "jraft.signal." + what + ".dir";
             if (System.getProperty(property) == null) {

@@ -427,7 +427,8 @@ final class RaftLogTest {
     @Test
     void oneVoterIsChangedByWayOfBothConfigurations() throws Exception {
         RaftLog founder = open("shop", "n1");
-        awaitLeading(start(founder));
+        Told leader = start(founder);
+        awaitLeading(leader);
         String one = founder.voters().get(0);
         String two = endpoint("127.0.0.1");
         RaftLog joins = new RaftLog(
@@ -461,6 +462,8 @@ final class RaftLogTest {
                 new ReplicatedLog.MemberChange(ReplicatedLog.MemberChange.Action.ADD, two, ""), done::complete);
 
         assertThat(done.get(30, TimeUnit.SECONDS)).isEqualTo(ReplicatedLog.MemberOutcome.DONE);
+        await("an entry, without which JRaft may never notice that the node has caught up")
+                .until(() -> !leader.applied.isEmpty());
         LogStorage entries = founder.entries();
         List<String> configurations = new ArrayList<>();
         for (long index = entries.getFirstLogIndex(); index <= entries.getLastLogIndex(); index++) {

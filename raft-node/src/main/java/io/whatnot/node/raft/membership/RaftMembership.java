@@ -4,10 +4,13 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
+import io.whatnot.core.protocol.EntryCodec;
 import io.whatnot.node.raft.log.LostState;
 import io.whatnot.node.raft.log.MetadataStorage;
 import io.whatnot.node.raft.transport.PeerIds;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -127,9 +130,18 @@ public final class RaftMembership implements Members.Here, MembershipChanges.Con
         change(done, (node, then) -> node.removeLearners(List.of(PeerIds.of(raft)), then));
     }
 
+    /**
+     * JRaft notices that the new voter has caught up only from an answer to an append, and misses an answer that comes
+     * very early. In an idle cluster it would then wait for ever, so this also appends an entry that changes nothing.
+     */
     @Override
     public void addVoter(String raft, Closure done) {
-        change(done, (node, then) -> node.addPeer(PeerIds.of(raft), then));
+        change(done, (node, then) -> {
+            node.addPeer(PeerIds.of(raft), then);
+            Task empty = new Task();
+            empty.setData(ByteBuffer.wrap(EntryCodec.encode(1, List.of(), 0))); // an old time leaves the clock as it is
+            node.apply(empty);
+        });
     }
 
     @Override
