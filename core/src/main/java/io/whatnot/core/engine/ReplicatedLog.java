@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
  * entry is never lost once any node has applied it.
  */
 public interface ReplicatedLog extends AutoCloseable {
+    /** An entry that changes nothing. The log itself may append it at any time. */
+    static byte[] emptyEntry() {
+        return EntryCodec.encode(1, List.of(), 0); // an old time does not set the cluster's clock back
+    }
+
     /** Starts the log, which notifies the listener from now on. */
     void start(Listener listener);
 

@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
-import io.whatnot.core.protocol.EntryCodec;
+import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.node.raft.log.LostState;
 import io.whatnot.node.raft.log.MetadataStorage;
 import io.whatnot.node.raft.transport.PeerIds;
@@ -139,7 +139,7 @@ public final class RaftMembership implements Members.Here, MembershipChanges.Con
         change(done, (node, then) -> {
             node.addPeer(PeerIds.of(raft), then);
             Task empty = new Task();
-            empty.setData(ByteBuffer.wrap(EntryCodec.encode(1, List.of(), 0))); // an old time leaves the clock as it is
+            empty.setData(ByteBuffer.wrap(ReplicatedLog.emptyEntry()));
             node.apply(empty);
         });
     }
