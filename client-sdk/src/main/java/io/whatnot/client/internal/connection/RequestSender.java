@@ -438,7 +438,7 @@ public final class RequestSender {
         unattached(to).forEach(session -> attach(to, session, deferred));
     }
 
-    /** A reclaim attaches its session itself. */
+    /** The sessions that need an attach call. A session that is being reclaimed needs none: the reclaim attaches it. */
     private Stream<ClientSession> unattached(ControlConnection to) {
         return keeper.sessions().stream()
                 .filter(session -> session.reclaiming == null && !to.attached.contains(session));
