@@ -1,46 +1,34 @@
 package io.whatnot.core.engine.watch;
 
-import io.whatnot.core.model.AbsolutePath;
-import io.whatnot.core.model.Change;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.protocol.EventCodec;
 import io.whatnot.core.protocol.v1.V1;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An encoded event, with the fields used to match it to watches. The message is built once and shared by all
- * connections and the history. Equality is by identity, so lists of events are cheap to compare.
+ * An event and its message. The message is built when the first watch needs it, and all connections share it. Equality
+ * is by identity, so lists of events are cheap to compare.
  */
 final class EncodedEvent {
-    final AbsolutePath path;
-    final Change change;
-    /** The message, including the previous value. */
-    final V1.Event message;
+    final WatchEvent event;
 
+    private V1.@Nullable Event withPrevious;
     private V1.@Nullable Event withoutPrevious;
 
-    private EncodedEvent(AbsolutePath path, Change change, V1.Event message) {
-        this.path = path;
-        this.change = change;
-        this.message = message;
-    }
-
-    static EncodedEvent of(WatchEvent event) {
-        return new EncodedEvent(event.path(), event.change(), EventCodec.encode(event, true));
-    }
-
-    /** Restores an event from its {@link #message}. */
-    static EncodedEvent of(V1.Event message) {
-        return new EncodedEvent(AbsolutePath.parse(message.getPath()), EventCodec.decode(message.getChange()), message);
+    EncodedEvent(WatchEvent event) {
+        this.event = event;
     }
 
     /** The message with or without the previous value. */
     V1.Event message(boolean previousValue) {
-        if (previousValue || !message.hasPrevious()) {
-            return message;
+        if (previousValue && event.previous() != null) {
+            if (withPrevious == null) {
+                withPrevious = EventCodec.encode(event, true);
+            }
+            return withPrevious;
         }
         if (withoutPrevious == null) {
-            withoutPrevious = message.toBuilder().clearPrevious().build();
+            withoutPrevious = EventCodec.encode(event, false);
         }
         return withoutPrevious;
     }

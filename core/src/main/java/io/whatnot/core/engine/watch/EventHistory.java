@@ -2,8 +2,7 @@ package io.whatnot.core.engine.watch;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.ExtensionRegistryLite;
-import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.model.Revision;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -54,6 +53,7 @@ public final class EventHistory {
         }
     }
 
+    private final String namespace;
     private final int eventsMax;
     private final long bytesMax;
     private final Deque<Chunk> chunks = new ArrayDeque<>();
@@ -69,7 +69,8 @@ public final class EventHistory {
      *
      * @param floor the history contains only revisions after this one
      */
-    public EventHistory(long floor, int eventsMax, long bytesMax) {
+    public EventHistory(String namespace, long floor, int eventsMax, long bytesMax) {
+        this.namespace = namespace;
         this.floor = floor;
         this.eventsMax = eventsMax;
         this.bytesMax = bytesMax;
@@ -78,8 +79,8 @@ public final class EventHistory {
     /** Adds a revision and discards the oldest ones that no longer fit. The latest is kept whatever its size. */
     public void add(Changes added) {
         int size = 0;
-        for (EncodedEvent event : added.events) {
-            size += CodedOutputStream.computeMessageSizeNoTag(event.message);
+        for (EncodedEvent each : added.events) {
+            size += StoredEvent.size(each.event);
         }
         Chunk chunk = chunkFor(HEADER_BYTES + size);
         try {
@@ -88,8 +89,8 @@ public final class EventHistory {
             out.writeFixed32NoTag(size);
             out.writeFixed32NoTag(added.events.size());
             out.writeBoolNoTag(added.dropped);
-            for (EncodedEvent event : added.events) {
-                out.writeMessageNoTag(event.message);
+            for (EncodedEvent each : added.events) {
+                StoredEvent.write(each.event, out);
             }
             out.checkNoSpaceLeft();
         } catch (IOException e) {
@@ -206,7 +207,7 @@ public final class EventHistory {
                     int count = chunk.readFixed32();
                     boolean dropped = chunk.readBool();
                     if (revision > after) {
-                        return new Changes(revision, events(chunk, count), dropped);
+                        return new Changes(revision, events(new Revision(revision), chunk, count), dropped);
                     }
                     chunk.skipRawBytes(size);
                 }
@@ -215,11 +216,10 @@ public final class EventHistory {
             }
         }
 
-        private static List<EncodedEvent> events(CodedInputStream in, int count) throws IOException {
+        private List<EncodedEvent> events(Revision revision, CodedInputStream in, int count) throws IOException {
             List<EncodedEvent> events = new ArrayList<>(count);
             for (int i = 0; i < count; i++) {
-                events.add(
-                        EncodedEvent.of(in.readMessage(V1.Event.parser(), ExtensionRegistryLite.getEmptyRegistry())));
+                events.add(new EncodedEvent(StoredEvent.read(namespace, revision, in)));
             }
             return events;
         }

@@ -64,7 +64,7 @@ public final class Histories {
         drops.forEach(drop -> markDropped(added, drop));
         for (Dispatch dispatch : added) {
             EventHistory history = histories.computeIfAbsent(
-                    dispatch.namespace, n -> new EventHistory(floor, bounds.eventsMax, bounds.bytesMax));
+                    dispatch.namespace, n -> new EventHistory(n, floor, bounds.eventsMax, bounds.bytesMax));
             bytes -= history.bytes();
             history.add(dispatch.changes);
             bytes += history.bytes();
@@ -84,16 +84,22 @@ public final class Histories {
     }
 
     private static List<Dispatch> byRevision(List<WatchEvent> events) {
-        List<Dispatch> added = new ArrayList<>();
+        List<Dispatch> added = new ArrayList<>(events.size());
         int from = 0;
         while (from < events.size()) {
             long revision = events.get(from).revision().value();
+            if (from + 1 == events.size() || events.get(from + 1).revision().value() != revision) { // nearly always
+                WatchEvent only = events.get(from++);
+                added.add(
+                        new Dispatch(only.namespace(), new Changes(revision, List.of(new EncodedEvent(only)), false)));
+                continue;
+            }
             Map<String, List<EncodedEvent>> byNamespace = new LinkedHashMap<>();
             for (; from < events.size() && events.get(from).revision().value() == revision; from++) {
                 WatchEvent event = events.get(from);
                 byNamespace
                         .computeIfAbsent(event.namespace(), n -> new ArrayList<>(1))
-                        .add(EncodedEvent.of(event));
+                        .add(new EncodedEvent(event));
             }
             byNamespace.forEach(
                     (namespace, group) -> added.add(new Dispatch(namespace, new Changes(revision, group, false))));

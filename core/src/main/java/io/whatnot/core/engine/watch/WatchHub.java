@@ -279,19 +279,23 @@ public final class WatchHub {
      * the index and fall behind.
      */
     private void dispatch(WatchIndex<Watch> to, String namespace, Changes changes) {
+        if (to.isEmpty()) {
+            return;
+        }
         boolean single = changes.events().size() == 1; // nearly always: then all watches share the list
         Map<Watch, List<EncodedEvent>> matched = new LinkedHashMap<>();
-        for (EncodedEvent event : changes.events()) {
-            to.matching(namespace, event.path, watch -> {
+        for (EncodedEvent encoded : changes.events()) {
+            WatchEvent event = encoded.event;
+            to.matching(namespace, event.path(), watch -> {
                 if (changes.revision() <= watch.cursor
-                        || !watch.changes.contains(event.change)
-                        || !watch.mayTell(event.path)) {
+                        || !watch.changes.contains(event.change())
+                        || !watch.mayTell(event.path())) {
                     return;
                 }
                 if (single) {
                     matched.put(watch, changes.events());
                 } else {
-                    matched.computeIfAbsent(watch, w -> new ArrayList<>()).add(event);
+                    matched.computeIfAbsent(watch, w -> new ArrayList<>()).add(encoded);
                 }
             });
         }

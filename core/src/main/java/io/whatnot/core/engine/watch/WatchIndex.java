@@ -117,7 +117,7 @@ final class WatchIndex<W> {
             if (depth == path.depth()) {
                 return node.exactChanges.contains(change);
             }
-            node = node.children.get(path.sections().get(depth));
+            node = node.children.get(path.section(depth));
         }
         return false;
     }

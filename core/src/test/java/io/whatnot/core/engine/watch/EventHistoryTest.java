@@ -1,5 +1,6 @@
 package io.whatnot.core.engine.watch;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.engine.watch.EventHistory.Changes;
@@ -40,9 +41,8 @@ final class EventHistoryTest {
 
     private static String words(Changes changes) {
         List<String> events = changes.events().stream()
-                .map(event ->
-                        event.path + "=" + event.message.getValue().getBytes().size() + " "
-                                + event.message.getPrevious().getBytes().toStringUtf8())
+                .map(each ->
+                        each.event + " " + requireNonNull(each.event.previous()).text())
                 .toList();
         return changes.revision() + (changes.dropped() ? " dropped " : " ") + events;
     }
@@ -62,7 +62,7 @@ final class EventHistoryTest {
             Random chance = new Random(seed);
             int eventsMax = 1 + chance.nextInt(300);
             long bytesMax = 1_000L + chance.nextInt(100_000);
-            EventHistory history = new EventHistory(10, eventsMax, bytesMax);
+            EventHistory history = new EventHistory("n", 10, eventsMax, bytesMax);
             Deque<Changes> all = new ArrayDeque<>();
             long revision = 10;
             long largest = 0;
@@ -71,7 +71,7 @@ final class EventHistoryTest {
                 List<EncodedEvent> events = new ArrayList<>();
                 int size = 17;
                 for (int index = chance.nextInt(4); index >= 0; index--) {
-                    events.add(EncodedEvent.of(event("n", revision, index, chance.nextInt(200))));
+                    events.add(new EncodedEvent(event("n", revision, index, chance.nextInt(200))));
                     size += 300;
                 }
                 largest = Math.max(largest, size);
