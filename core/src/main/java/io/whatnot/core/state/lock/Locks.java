@@ -41,7 +41,7 @@ public final class Locks {
     private OrderedMap<String, LockNode> trees;
     private OrderedMap<LeaseId, Lease> leases;
     private OrderedMap<String, OrderedMap<LeaseId, Boolean>> byNamespace;
-    /** Held locks and claims by owner, to quickly find an owner's leases at, above or below a path. */
+    /** The locks and claims of owners with a label, to quickly find an owner's leases at, above or below a path. */
     private OrderedMap<HeldAt, Target> byOwner;
 
     private OrderedMap<Long, WaitingRequest> waiting;
@@ -223,7 +223,7 @@ public final class Locks {
     /** The leases of an owner, by id. */
     public List<Lease> leasesOf(Owner owner) {
         Map<LeaseId, Lease> found = new TreeMap<>();
-        Iterator<OrderedMap.Entry<HeldAt, Target>> all = byOwner.iterator(HeldAt.first(owner), true);
+        Iterator<OrderedMap.Entry<HeldAt, Target>> all = heldBy(owner).iterator(HeldAt.first(owner), true);
         while (all.hasNext()) {
             HeldAt held = all.next().key();
             if (!held.owner.equals(owner)) {
@@ -305,7 +305,7 @@ public final class Locks {
     private int ownBelow(String namespace, Target prefix, Owner owner) {
         int own = 0;
         Iterator<OrderedMap.Entry<HeldAt, Target>> held =
-                byOwner.iterator(HeldAt.first(owner, namespace, prefix.path()), true);
+                heldBy(owner).iterator(HeldAt.first(owner, namespace, prefix.path()), true);
         while (held.hasNext()) {
             OrderedMap.Entry<HeldAt, Target> next = held.next();
             Target target = next.value();
@@ -402,7 +402,7 @@ public final class Locks {
         for (int depth = 0; depth <= first.depth(); depth++) {
             AbsolutePath path = first.ancestor(depth);
             Iterator<OrderedMap.Entry<HeldAt, Target>> held =
-                    byOwner.iterator(HeldAt.first(owner, namespace, path), true);
+                    heldBy(owner).iterator(HeldAt.first(owner, namespace, path), true);
             while (held.hasNext()) {
                 HeldAt next = held.next().key();
                 if (!next.owner.equals(owner)
@@ -459,8 +459,10 @@ public final class Locks {
 
     private void hold(Lease lease, boolean ends) {
         for (Target target : lease.targets()) {
-            HeldAt held = HeldAt.of(lease, target);
-            byOwner = ends ? byOwner.remove(edit, held) : byOwner.put(edit, held, target);
+            if (lease.owner().hasLabel()) {
+                HeldAt held = HeldAt.of(lease, target);
+                byOwner = ends ? byOwner.remove(edit, held) : byOwner.put(edit, held, target);
+            }
             if (!target.isClaim()) {
                 step(lease.namespace(), new LockNode.Step.Hold(target, lease.id(), lease.owner(), ends));
             } else if (ends) {
@@ -583,7 +585,7 @@ public final class Locks {
     private boolean isWaitedFor(Owner owner) {
         int looksMax = heldUpInLine.size();
         int looks = 0;
-        Iterator<OrderedMap.Entry<HeldAt, Target>> all = byOwner.iterator(HeldAt.first(owner), true);
+        Iterator<OrderedMap.Entry<HeldAt, Target>> all = heldBy(owner).iterator(HeldAt.first(owner), true);
         while (all.hasNext()) {
             OrderedMap.Entry<HeldAt, Target> held = all.next();
             if (!held.key().owner.equals(owner)) {
@@ -635,8 +637,27 @@ public final class Locks {
         }
     }
 
+    /**
+     * A map that contains the owner's locks and claims, and perhaps those of others. An owner without a label has at
+     * most one lease, which is rarely searched for. So its map is only built when needed.
+     */
+    private OrderedMap<HeldAt, Target> heldBy(Owner owner) {
+        if (owner.hasLabel()) {
+            return byOwner;
+        }
+        OrderedMap<HeldAt, Target> held = OrderedMap.empty();
+        Lease only = leases.get(owner.onlyRequest());
+        if (only != null && only.owner().equals(owner)) {
+            Edit temporary = new Edit();
+            for (Target target : only.targets()) {
+                held = held.put(temporary, HeldAt.of(only, target), target);
+            }
+        }
+        return held;
+    }
+
     boolean holdsSomething(Owner owner) {
-        OrderedMap.Entry<HeldAt, Target> first = byOwner.higher(HeldAt.first(owner));
+        OrderedMap.Entry<HeldAt, Target> first = heldBy(owner).higher(HeldAt.first(owner));
         return first != null && first.key().owner.equals(owner);
     }
 

@@ -1,5 +1,6 @@
 package io.whatnot.core.state.lock;
 
+import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Request;
 
 /**
@@ -15,6 +16,16 @@ public record Owner(long session, String label, long sequence) implements Compar
         return request.owner().isEmpty()
                 ? new Owner(request.session(), "", request.sequence())
                 : new Owner(request.session(), request.owner(), 0);
+    }
+
+    /** Whether this owner has a label, and so can send more than one request. */
+    public boolean hasLabel() {
+        return !label.isEmpty();
+    }
+
+    /** The id of the request of an owner without a label. */
+    LeaseId onlyRequest() {
+        return new LeaseId(session, sequence);
     }
 
     /** Handwritten, like hashCode: each command calls it several times, and the generated version is slower. */
