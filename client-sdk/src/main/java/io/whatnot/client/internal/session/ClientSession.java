@@ -13,7 +13,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The client-side state of a session. Guarded by the client lock. */
@@ -33,8 +32,8 @@ public final class ClientSession {
     /** Whether the session is unusable: it has ended, or the client can't prove that it is alive. */
     public boolean over;
 
-    /** The sequence numbers of unanswered requests. */
-    public final TreeSet<Long> unanswered = new TreeSet<>();
+    /** The sequence numbers of unanswered requests, in ascending order. */
+    public final Set<Long> unanswered = new LinkedHashSet<>();
     /** Endings of waits and leases, which the cluster keeps until this client acknowledges them. */
     public final Set<Long> ends = new LinkedHashSet<>();
 
@@ -87,7 +86,7 @@ public final class ClientSession {
 
     /** Returns the lowest unanswered sequence number. */
     public long mark() {
-        return unanswered.isEmpty() ? lastSequence + 1 : unanswered.first();
+        return unanswered.isEmpty() ? lastSequence + 1 : unanswered.iterator().next();
     }
 
     /** Returns how many unacknowledged answers the cluster keeps: those after the lowest unanswered sequence number. */

@@ -106,8 +106,7 @@ public final class MemoryLimit {
     /** Refuses a command that adds to the state if some node has no memory for it; null if it may go on. */
     public @Nullable Refused refuse(Command command, State state) {
         // The usual case. It needs no search for the command's element, which is slow in a large tree.
-        if (hasRoomForElements(log.memory(), state)
-                && others.stream().allMatch(node -> hasRoomForElements(node.memory(), state))) {
+        if (allHaveRoomForElements(state)) {
             return null;
         }
         boolean addsElements = addsElements(command, state);
@@ -129,6 +128,15 @@ public final class MemoryLimit {
             }
         }
         return null;
+    }
+
+    private boolean allHaveRoomForElements(State state) {
+        for (NodeLevel node : others) {
+            if (!hasRoomForElements(node.memory(), state)) {
+                return false;
+            }
+        }
+        return hasRoomForElements(log.memory(), state);
     }
 
     private static boolean hasRoomForElements(Memory memory, State state) {
