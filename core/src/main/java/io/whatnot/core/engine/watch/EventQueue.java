@@ -9,14 +9,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes events from the apply thread to the watch hub. The apply thread only queues references; the hub encodes the
+ * Passes events from the apply thread to the watch hub. The apply thread only queues references; the hub stores the
  * events later, in batches. When the queue is full, events are dropped and the hub learns the last dropped revision.
  */
 final class EventQueue {
     /** Above this many queued events, live watches are served from the history, which costs less per event. */
     static final int LONG = 20_000;
 
-    /** The number of queued events at which the hub encodes them even if no watch matches. */
+    /** The number of queued events at which the hub stores them even if no watch matches. */
     private static final int BATCH = 1_000;
 
     /** About how much memory an event takes apart from its values. */

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * Delivers events to the watches on this node, whether it is a leader, follower or learner.
  *
  * <p>The apply thread only adds an entry's effects to the {@link EventQueue}; the hub's own thread does the rest. That
- * thread wakes if a watch may match, or to encode a batch of events into the {@link Histories}. A live watch gets
+ * thread wakes if a watch may match, or to store a batch of events in the {@link Histories}. A live watch gets
  * events as entries are applied. A watch falls behind if it has no credit or its connection is full. It then delays no
  * other watch, and is served from the history when there is room again. If the history no longer covers its position,
  * it ends with COMPACTED. Events are never skipped silently.
@@ -196,7 +196,7 @@ public final class WatchHub {
         new ArrayList<>(connections).forEach(this::catchUp);
     }
 
-    /** Encodes all queued events and sends them to the live watches. */
+    /** Stores all queued events and sends them to the live watches. */
     private void tellAll() {
         long upTo = added; // read before polling: all events up to this revision are already queued
         for (EventQueue.Item next = queue.poll(); next != null; next = queue.poll()) {

@@ -182,7 +182,7 @@ class WatchHubTest {
     }
 
     @Test
-    void eventsOfANodeThatNobodyWatchesAreEncodedManyAtOnce() {
+    void eventsOfANodeThatNobodyWatchesAreStoredManyAtOnce() {
         int turns = 0;
         for (int i = 0; i < 10_000; i++) {
             node.put("/a", "" + i);
