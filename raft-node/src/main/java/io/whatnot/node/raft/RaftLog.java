@@ -42,7 +42,6 @@ import io.whatnot.node.raft.transport.PeerIds;
 import io.whatnot.node.raft.transport.RaftNodeOptions;
 import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.transport.RaftRpcServer;
-import io.whatnot.node.raft.transport.ReplicatorWakeUps;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -361,7 +360,6 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
                 .with(options.transport().toNodes());
         nodeOptions.setFsm(fsm);
         nodeOptions.setNotices(notices);
-        nodeOptions.setWakeUps(ReplicatorWakeUps.of(ClusterNames.raftGroup(options.cluster())));
         // A leader serves nobody until it has applied all entries, so let another node win. If none can, little time is
         // lost: without a leader nothing more is committed, so this node finishes and then asks for votes.
         nodeOptions.setReadyToLead(() -> !fsm.isApplying());

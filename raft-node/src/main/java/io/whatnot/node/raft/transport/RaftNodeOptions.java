@@ -14,7 +14,6 @@ public final class RaftNodeOptions extends NodeOptions {
     private final @Nullable VoteInterceptor votes;
     private final boolean logOnDisk;
     private @Nullable CommitNotices notices;
-    private @Nullable ReplicatorWakeUps wakeUps;
     private BooleanSupplier readyToLead = () -> true;
     private ChannelCredentials credentials = InsecureChannelCredentials.create();
 
@@ -54,11 +53,6 @@ public final class RaftNodeOptions extends NodeOptions {
         this.notices = notices;
     }
 
-    /** Lets the event loop send new entries; see {@link ReplicatorWakeUps}. */
-    public void setWakeUps(ReplicatorWakeUps wakeUps) {
-        this.wakeUps = wakeUps;
-    }
-
     /** While this is false, the node starts no election: it sends no pre-vote requests. */
     public void setReadyToLead(BooleanSupplier readyToLead) {
         this.readyToLead = readyToLead;
@@ -81,11 +75,6 @@ public final class RaftNodeOptions extends NodeOptions {
     @Nullable
     CommitNotices notices() {
         return notices;
-    }
-
-    @Nullable
-    ReplicatorWakeUps wakeUps() {
-        return wakeUps;
     }
 
     boolean logOnDisk() {

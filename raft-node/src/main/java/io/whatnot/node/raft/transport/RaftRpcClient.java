@@ -133,7 +133,7 @@ public final class RaftRpcClient implements RpcClient {
             throw new RemotingException("this node asks for votes when it has applied its log");
         }
         String lane = lane(message);
-        RaftStream.ResponseHandler answer = answering(callback, mine);
+        RaftStream.ResponseHandler answer = answering(callback, mine.logOnDisk());
         if (message instanceof RequestVoteRequest vote && !vote.getPreVote()) {
             answer = votes(mine).standing(to, vote.getTerm(), answer);
         }
@@ -242,15 +242,10 @@ public final class RaftRpcClient implements RpcClient {
      * JRaft only records the follower's position and sends the next entries. Other responses may be slow to handle, and
      * so may reading entries from disk; these cases use JRaft's executor.
      */
-    private static RaftStream.ResponseHandler answering(InvokeCallback callback, RaftNodeOptions mine) {
+    private static RaftStream.ResponseHandler answering(InvokeCallback callback, boolean logOnDisk) {
         Executor executor = callback.executor();
-        ReplicatorWakeUps wakeUps = mine.wakeUps();
         return (result, failure) -> {
-            boolean isAppended = result instanceof AppendEntriesResponse response && response.getSuccess();
-            boolean isShort = isAppended && !mine.logOnDisk();
-            if (isAppended && wakeUps != null) {
-                wakeUps.runOn(isShort ? PeerChannels.callingLoop() : null);
-            }
+            boolean isShort = !logOnDisk && result instanceof AppendEntriesResponse appended && appended.getSuccess();
             if (executor == null || isShort) {
                 callback.complete(result, failure);
             } else {
