@@ -180,10 +180,14 @@ final class WatchTest {
         assertThat(watch.started()).isCompletedWithValue(Revision.NONE);
         a.cannotBeReached();
         cluster.clock.passMillis(100);
-        // "After revision 0" would be "from now on", and hide what happened meanwhile.
-        assertThat(b.watch().start().getInitialState()).isTrue();
-        b.watch().state(3, "/a/1");
-        assertThat(seen.lines).containsExactly("resynced 0..3", "state 3[/a/1]");
+        // Without this, the watch would begin now, and hide what happened meanwhile.
+        assertThat(b.watch().start().getFromBeginning()).isTrue();
+    }
+
+    @Test
+    void aWatchAfterRevisionZeroAsksForAllEvents() {
+        ns.watch("/a").after(Revision.NONE).start(seen);
+        assertThat(a.watch().start().getFromBeginning()).isTrue();
     }
 
     /** A service that starts before its first configuration is written. */
@@ -194,9 +198,8 @@ final class WatchTest {
         assertThat(watch.started()).isCompletedWithValue(Revision.NONE);
         a.cannotBeReached();
         cluster.clock.passMillis(100);
-        assertThat(b.watch().start().getInitialState()).isTrue();
-        b.watch().state(3, "/a/1");
-        assertThat(seen.lines).containsExactly("state 0[]", "resynced 0..3", "state 3[/a/1]");
+        assertThat(b.watch().start().getFromBeginning()).isTrue();
+        assertThat(b.watch().start().getInitialState()).isFalse();
     }
 
     @Test
@@ -222,10 +225,9 @@ final class WatchTest {
         });
         a.watch().state(0);
         assertThat(watch.started()).isCompletedWithValue(Revision.NONE);
-        a.cannotBeReached();
-        cluster.clock.passMillis(100);
-        b.watch().state(3);
-        b.watch().events(4, "/a");
+        List.of(a, b, c).forEach(node -> node.watch().ended(ErrorCode.COMPACTED));
+        a.watch().state(3);
+        a.watch().events(4, "/a");
         assertThat(told).containsExactly("state 0", "resynced", "state 3", "events 4");
     }
 

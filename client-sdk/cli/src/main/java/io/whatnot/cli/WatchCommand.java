@@ -33,6 +33,9 @@ final class WatchCommand extends ConnectedCommand {
     @Option(names = "--after", paramLabel = "REVISION", description = "Start with the events after this revision.")
     private Optional<Long> after = Optional.empty();
 
+    @Option(names = "--previous", description = "Also print the value before each change.")
+    private boolean previous;
+
     @Option(names = "--events", paramLabel = "COUNT", description = "End after this number of events.")
     private Optional<Long> events = Optional.empty();
 
@@ -44,6 +47,7 @@ final class WatchCommand extends ConnectedCommand {
             WatchRequest request = connection().namespace(manager).watch(path);
             request = recursive ? request.recursive() : request;
             request = state ? request.initialState() : request;
+            request = previous ? request.previousValues() : request;
             if (after.isPresent()) {
                 request = request.after(new Revision(after.get()));
             }
@@ -99,6 +103,9 @@ final class WatchCommand extends ConnectedCommand {
                                 + (event.value() == null
                                         ? ""
                                         : "  " + event.value().text());
+                if (event.previous() != null) {
+                    what += "  (before: " + event.previous().text() + ")";
+                }
                 out.printf("%12s  %-9s %s  by %s, %s%n", at, event.change(), what, event.actor(), event.cause());
             }
             if (left <= 0 || out.checkError()) { // or nobody reads any more

@@ -405,6 +405,16 @@ final class CommandsTest {
     }
 
     @Test
+    void aWatchAfterRevisionZeroPrintsEarlierChangesWithTheirPreviousValues() throws Exception {
+        run("put", "-n", "replayed", "/a", "old");
+        run("put", "-n", "replayed", "/a", "new");
+        Ran ran = CompletableFuture.supplyAsync(
+                        () -> run("watch", "-n", "replayed", "--after", "0", "--previous", "--events", "2", "/a"))
+                .get(30, TimeUnit.SECONDS);
+        assertThat(ran.out).containsSubsequence("ADDED     /a  old  by", "EDITED    /a  new  (before: old)  by");
+    }
+
+    @Test
     void aWatchWhoseNamespaceIsDroppedSaysSoAndFails() throws Exception {
         run("put", "-n", "doomed", "/a", "x");
         StringWriter out = new StringWriter();

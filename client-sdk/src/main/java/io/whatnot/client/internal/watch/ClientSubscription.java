@@ -61,7 +61,7 @@ final class ClientSubscription implements WatchSubscription {
     final Set<String> forgetful = new HashSet<>();
 
     private long lostAfter;
-    /** Whether a node has reported the start revision, which may be 0 in a new cluster. */
+    /** Whether the user or a node has given the start revision, which may be 0. */
     private boolean hasStart;
 
     private List<ElementView> state = new ArrayList<>();
@@ -92,7 +92,8 @@ final class ClientSubscription implements WatchSubscription {
         this.callbacks = callbacks;
         this.executor = calls;
         this.wantsState = spec.initialState();
-        this.cursor = spec.after();
+        this.hasStart = spec.after() != null;
+        this.cursor = spec.after() == null ? 0 : spec.after().value();
     }
 
     /**
@@ -101,9 +102,6 @@ final class ClientSubscription implements WatchSubscription {
      * @param seen the newest revision that the client has seen
      */
     V1.StartWatch startMessage(long seen) {
-        if (!wantsState && hasStart && cursor == 0) {
-            resync(); // the protocol can't express "after revision 0": 0 means "after the current revision"
-        }
         taken = false;
         state = new ArrayList<>();
         revision = new ArrayList<>();
@@ -111,7 +109,9 @@ final class ClientSubscription implements WatchSubscription {
         long room = CREDIT_BYTES - outstanding;
         creditOwed = Math.min(0, room);
         long least = resyncing ? Math.max(seen, lostAfter) : seen;
-        return spec.start(wantsState, cursor, least, Math.max(0, room)).build();
+        return spec.start(wantsState, cursor, least, Math.max(0, room))
+                .setFromBeginning(!wantsState && hasStart && cursor == 0)
+                .build();
     }
 
     /** Fails the start future if no node accepts the watch in time. The watch itself keeps trying. */

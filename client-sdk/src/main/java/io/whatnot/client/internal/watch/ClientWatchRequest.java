@@ -11,6 +11,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** An immutable request for a watch. */
 public final class ClientWatchRequest implements WatchRequest {
@@ -18,7 +19,7 @@ public final class ClientWatchRequest implements WatchRequest {
     private final WatchSpec spec;
 
     public ClientWatchRequest(WatchStream watches, String namespace, AbsolutePath path) {
-        this(watches, new WatchSpec(namespace, path, false, Set.of(), false, 0, false));
+        this(watches, new WatchSpec(namespace, path, false, Set.of(), false, null, false));
     }
 
     private ClientWatchRequest(WatchStream watches, WatchSpec spec) {
@@ -45,7 +46,8 @@ public final class ClientWatchRequest implements WatchRequest {
 
     @Override
     public WatchRequest after(Revision revision) {
-        return with(spec.recursive(), spec.changes(), spec.initialState(), revision.value(), spec.previousValues());
+        Objects.requireNonNull(revision, "revision must not be null");
+        return with(spec.recursive(), spec.changes(), spec.initialState(), revision, spec.previousValues());
     }
 
     @Override
@@ -54,8 +56,12 @@ public final class ClientWatchRequest implements WatchRequest {
     }
 
     private WatchRequest with(
-            boolean recursive, Set<Change> changes, boolean initialState, long after, boolean previousValues) {
-        if (initialState && after != 0) {
+            boolean recursive,
+            Set<Change> changes,
+            boolean initialState,
+            @Nullable Revision after,
+            boolean previousValues) {
+        if (initialState && after != null) {
             throw new IllegalArgumentException("a watch starts with the initial state or after a revision, not both");
         }
         return new ClientWatchRequest(
@@ -71,6 +77,6 @@ public final class ClientWatchRequest implements WatchRequest {
     @Override
     public EventMultiplexer multiplex() {
         WatchRequest withState = initialState();
-        return watches.multiplex(with(spec.recursive(), spec.changes(), false, 0, spec.previousValues()), withState);
+        return watches.multiplex(with(spec.recursive(), spec.changes(), false, null, spec.previousValues()), withState);
     }
 }

@@ -2,9 +2,11 @@ package io.whatnot.client.internal.watch;
 
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Change;
+import io.whatnot.core.model.Revision;
 import io.whatnot.core.protocol.EventCodec;
 import io.whatnot.core.protocol.v1.V1;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parameters of a watch.
@@ -14,7 +16,7 @@ import java.util.Set;
  * @param recursive whether to include all descendants
  * @param changes the kinds of change to report; empty for all
  * @param initialState whether to begin with the current state
- * @param after otherwise, the revision after which to begin; 0 for the revision at which the watch starts
+ * @param after otherwise, the revision after which to begin; null for the revision at which the watch starts
  * @param previousValues whether events include the previous value
  */
 record WatchSpec(
@@ -23,7 +25,7 @@ record WatchSpec(
         boolean recursive,
         Set<Change> changes,
         boolean initialState,
-        long after,
+        @Nullable Revision after,
         boolean previousValues) {
     /**
      * Builds the message that starts or resumes the watch.

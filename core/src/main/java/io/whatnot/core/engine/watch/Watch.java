@@ -85,6 +85,9 @@ final class Watch {
         if (start.getInitialState() && start.getAfter() != 0) {
             throw new IllegalArgumentException("a watch begins with the initial state or after a revision, not both");
         }
+        if (start.getFromBeginning() && (start.getInitialState() || start.getAfter() != 0)) {
+            throw new IllegalArgumentException("a watch with from_beginning can't also have after or initial_state");
+        }
         if (start.getAfter() < 0 || start.getMinRevision() < 0) {
             throw new IllegalArgumentException("a watch can't begin after revision "
                     + Long.toUnsignedString(start.getAfter()) + " or wait for "

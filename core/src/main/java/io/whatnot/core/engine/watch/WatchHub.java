@@ -680,17 +680,17 @@ public final class WatchHub {
             end(watch, denied);
             return;
         }
-        if (start.getAfter() != 0 && Revision.epochOf(start.getAfter()) != Revision.epochOf(state.revision())) {
+        long after = start.getAfter() != 0 || start.getFromBeginning() ? start.getAfter() : state.revision();
+        if (Revision.epochOf(after) != Revision.epochOf(state.revision())) {
             end(
                     watch,
                     new Refused(
                             ErrorCode.COMPACTED,
-                            "revision " + start.getAfter() + " is not in the epoch of this node's revision "
-                                    + state.revision(),
+                            "revision " + after + " is not in the epoch of this node's revision " + state.revision(),
                             new Detail.Oldest(new Revision(histories.floor(watch.namespace)))));
             return;
         }
-        watch.cursor = start.getAfter() == 0 ? state.revision() : start.getAfter();
+        watch.cursor = after;
         if (start.getInitialState()) {
             watch.phase = Watch.Phase.STATE;
             watch.initial = new InitialState(state, watch, heldStates);

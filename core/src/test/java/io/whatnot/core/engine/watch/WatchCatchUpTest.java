@@ -209,6 +209,10 @@ class WatchCatchUpTest {
         late.start(2, WatchClient.watching("/").setAfter(forgetful.revision() - 50));
         forgetful.settle();
         assertThat(late.events(2)).as("the oldest it was told is fine").hasSize(50);
+
+        late.start(3, WatchClient.watching("/").setFromBeginning(true));
+        forgetful.settle();
+        assertThat(late.endCode(3)).isEqualTo(ErrorCode.COMPACTED);
     }
 
     @Test

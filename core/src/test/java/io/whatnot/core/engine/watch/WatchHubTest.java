@@ -318,6 +318,32 @@ class WatchHubTest {
     }
 
     @Test
+    void aWatchFromTheBeginningGetsAllEvents() {
+        long first = node.put("/a", "1");
+        client.start(1, WatchClient.watching("/a").setFromBeginning(true));
+        node.settle();
+        long second = node.put("/a", "2");
+        node.settle();
+        assertThat(client.events(1)).containsExactly(first + " ADDED /a=1", second + " EDITED /a=2");
+    }
+
+    @Test
+    void aWatchFromTheBeginningIsCompactedInALaterEpoch() {
+        node.apply(new Request(0, 0, 0, List.of(), "", new ClusterCommand.Epoch(7, 0)));
+        client.start(1, WatchClient.watching("/").setFromBeginning(true));
+        node.settle();
+        assertThat(client.endCode(1)).isEqualTo(ErrorCode.COMPACTED);
+    }
+
+    @Test
+    void aWatchFromTheBeginningWithAnotherStartIsRefused() {
+        client.start(1, WatchClient.watching("/").setFromBeginning(true).setAfter(1));
+        client.start(2, WatchClient.watching("/").setFromBeginning(true).setInitialState(true));
+        node.settle();
+        assertThat(List.of(client.endCode(1), client.endCode(2))).containsOnly(ErrorCode.INVALID_ARGUMENT);
+    }
+
+    @Test
     void aWatchOfANamespaceThatComesToBeLaterIsToldFromItsBeginning() {
         client.start(1, WatchClient.watching("/").setNamespace("later"));
         node.settle();
