@@ -171,11 +171,18 @@ public final class CatchUpMain {
         });
     }
 
-    private long snapshotsOfLeader() throws InterruptedException {
-        return client.nodes(Duration.ofMillis(POLL_MILLIS)).stream()
-                .filter(node -> node.node().equals(leader.node()))
-                .mapToLong(node -> node.counts().getOrDefault("snapshots", 0L))
-                .sum();
+    /** Asks until the leader answers. The time-out is short because of the stopped follower, so a busy leader can miss it. */
+    private long snapshotsOfLeader() throws Exception {
+        List<Long> answers = new ArrayList<>();
+        await("the status of " + leader.node(), () -> {
+            for (NodeStatus node : client.nodes(Duration.ofMillis(POLL_MILLIS))) {
+                if (node.node().equals(leader.node()) && node.counts().containsKey("snapshots")) {
+                    answers.add(node.counts().get("snapshots"));
+                }
+            }
+            return !answers.isEmpty();
+        });
+        return answers.get(0);
     }
 
     /** Whether the follower applies the entries that the leader has now within one interval of polling. */
