@@ -8,18 +8,25 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.OptionalLong;
 
 /**
  * The resource usage of this process since it started. Subtract two samples to get the cost of the work between them.
  *
  * @param cpuNanos processor time of all threads, in nanoseconds; empty if the JVM can't tell
- * @param contextSwitches how often a thread gave up its core to wait; counts only the threads that are alive, so it can
- *     decrease when one ends; empty where there is no {@code /proc}
+ * @param contextSwitches how often a thread gave up its core to wait; never decreases; a thread that has ended
+ *     counts as in its last sample; empty where there is no {@code /proc}
  */
 public record ProcessUsage(OptionalLong cpuNanos, OptionalLong contextSwitches) {
     private static final Path THREADS = Path.of("/proc/self/task");
     private static final String SWITCHES = "\nvoluntary_ctxt_switches:";
+
+    /** The context switches of each thread in the last sample. Linux does not show those of threads that have ended. */
+    private static Map<Path, Long> lastSwitches = Map.of();
+
+    private static long allSwitches;
 
     /** Samples the current usage. Reads a small file for each thread. */
     public static ProcessUsage now() {
@@ -39,16 +46,21 @@ public record ProcessUsage(OptionalLong cpuNanos, OptionalLong contextSwitches) 
         return OptionalLong.empty();
     }
 
-    private static OptionalLong readContextSwitches() {
-        long sum = 0;
+    private static synchronized OptionalLong readContextSwitches() {
+        Map<Path, Long> switches = new HashMap<>();
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(THREADS)) {
             for (Path thread : threads) {
-                sum += readContextSwitches(thread);
+                switches.put(thread, readContextSwitches(thread));
             }
-            return OptionalLong.of(sum);
         } catch (IOException | DirectoryIteratorException e) {
             return OptionalLong.empty(); // not Linux, or a container that hides it
         }
+        switches.forEach((thread, now) -> {
+            long before = lastSwitches.getOrDefault(thread, 0L);
+            allSwitches += now >= before ? now - before : now; // a lower count: a new thread has the same id
+        });
+        lastSwitches = switches;
+        return OptionalLong.of(allSwitches);
     }
 
     private static long readContextSwitches(Path thread) {

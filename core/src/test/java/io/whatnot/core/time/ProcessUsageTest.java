@@ -19,7 +19,7 @@ final class ProcessUsageTest {
     }
 
     @Test
-    void aThreadThatWaitsIsAContextSwitch() throws InterruptedException {
+    void eachWaitOfAThreadIsAContextSwitchThatStillCountsAfterItsEnd() throws InterruptedException {
         if (!Files.exists(Path.of("/proc/self/task"))) {
             assertThat(ProcessUsage.now().contextSwitches()).isEmpty();
             return;
@@ -33,7 +33,7 @@ final class ProcessUsageTest {
                     TimeUnit.MILLISECONDS.sleep(1);
                 }
                 slept.countDown();
-                counted.await(); // the switches of a thread that has ended are not counted
+                counted.await(); // a sample can only see threads that are alive
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -41,8 +41,12 @@ final class ProcessUsageTest {
         long before = ProcessUsage.now().contextSwitches().orElseThrow();
         sleeper.start();
         slept.await();
-        assertThat(ProcessUsage.now().contextSwitches().orElseThrow() - before).isGreaterThanOrEqualTo(sleeps);
+        long whileAlive = ProcessUsage.now().contextSwitches().orElseThrow();
         counted.countDown();
         sleeper.join();
+        TimeUnit.MILLISECONDS.sleep(50); // Linux removes the thread a moment after join() returns
+
+        assertThat(whileAlive - before).isGreaterThanOrEqualTo(sleeps / 2); // a very short sleep may need no switch
+        assertThat(ProcessUsage.now().contextSwitches().orElseThrow()).isGreaterThanOrEqualTo(whileAlive);
     }
 }

@@ -100,9 +100,8 @@ public record Measurement(
         }
     }
 
-    /** The switches of threads that ended meanwhile are missing at the end; then there is no difference. */
     private static OptionalLong difference(OptionalLong before, OptionalLong after, long unit) {
-        return before.isPresent() && after.isPresent() && before.getAsLong() <= after.getAsLong()
+        return before.isPresent() && after.isPresent()
                 ? OptionalLong.of((after.getAsLong() - before.getAsLong()) / unit)
                 : OptionalLong.empty();
     }
