@@ -24,18 +24,26 @@ class OrderedMapTest {
 
     @Test
     void doesWhatATreeMapDoesAndKeepsEveryPublishedVersion(TestInfo test) {
-        Seeds.of(test).run(100, OrderedMapTest::run);
+        Seeds.of(test).run(100, (seed, steps) -> run(OrderedMap.empty(), seed, steps));
+    }
+
+    @Test
+    void abbreviatedKeysChangeNoResult(TestInfo test) {
+        Seeds.of(test).run(100, (seed, steps) -> {
+            int keysWithOneNumber = 1 << Math.floorMod(seed, 7);
+            run(OrderedMap.empty(Integer::compare, key -> key / keysWithOneNumber), seed, steps);
+        });
     }
 
     /** A version of the map, published, and what it must hold for ever. */
     private record Version(OrderedMap<Integer, Integer> map, NavigableMap<Integer, Integer> expected) {}
 
-    private static void run(long seed, Steps steps) {
+    private static void run(OrderedMap<Integer, Integer> empty, long seed, Steps steps) {
         SplittableRandom random = new SplittableRandom(seed);
         int keys = 1 + random.nextInt(random.nextBoolean() ? 100 : 5_000);
         int published = 1 + random.nextInt(200);
-        List<Version> versions = new ArrayList<>(List.of(new Version(OrderedMap.empty(), new TreeMap<>())));
-        OrderedMap<Integer, Integer> map = OrderedMap.empty();
+        List<Version> versions = new ArrayList<>(List.of(new Version(empty, new TreeMap<>())));
+        OrderedMap<Integer, Integer> map = empty;
         NavigableMap<Integer, Integer> expected = new TreeMap<>();
         Edit edit = new Edit();
         for (int i = 0; i < STEPS; i++) {
