@@ -152,13 +152,13 @@ raft:
   snapshotEntries: 100000
 
   # The node also writes a snapshot after about this size of entries. Bytes, from 65536 to 1099511627776. 0 means 1/32 of the heap, at most
-  # 128 MiB.
+  # 256 MiB.
   # Default: 0      Variable: WHATNOT_RAFT_SNAPSHOT_BYTES      Flag: --raft.snapshotBytes=
   snapshotBytes: 0
 
   # The maximum size of the log, approximately. Above it, the leader accepts only requests that free resources or keep sessions alive. This
   # protects the node's memory or disk if snapshots are too slow. The log is in the heap unless it is on disk.
-  # Bytes, from 1048576 to 1099511627776, and at least three times snapshotBytes. 0 means 1/8 of the heap, at most 512 MiB.
+  # Bytes, from 1048576 to 1099511627776, and at least three times snapshotBytes. 0 means 1/8 of the heap, at most 1 GiB.
   # Default: 0      Variable: WHATNOT_RAFT_LOG_BYTES_MAX      Flag: --raft.logBytesMax=
   logBytesMax: 0
 

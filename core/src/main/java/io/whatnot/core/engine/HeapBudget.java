@@ -8,8 +8,8 @@ package io.whatnot.core.engine;
  */
 public record HeapBudget(long heapBytes) {
     private static final long MIB = 1 << 20;
-    private static final long LOG_BYTES_MAX = 512 * MIB;
-    private static final long SNAPSHOT_BYTES_MAX = 128 * MIB;
+    private static final long LOG_BYTES_MAX = 1024 * MIB;
+    private static final long SNAPSHOT_BYTES_MAX = 256 * MIB;
     private static final long HISTORY_BYTES_MAX = 256 * MIB;
     private static final long WAITING_BYTES_MAX = 64 * MIB;
     private static final long SNAPSHOT_BYTES_MIN = 1 << 16;

@@ -104,7 +104,7 @@ enum Setting {
     SNAPSHOT_BYTES(
             "raft.snapshotBytes",
             "0",
-            "The node also writes a snapshot after about this size of entries. 0 means 1/32 of the heap, at most 128 MiB.",
+            "The node also writes a snapshot after about this size of entries. 0 means 1/32 of the heap, at most 256 MiB.",
             1 << 16,
             1L << 40,
             Unit.BYTES),
@@ -113,7 +113,7 @@ enum Setting {
             "0",
             "The approximate maximum size of the log. Above it, the leader accepts only requests that"
                     + " free resources or keep sessions alive. At least three times raft.snapshotBytes. 0 means"
-                    + " 1/8 of the heap, at most 512 MiB.",
+                    + " 1/8 of the heap, at most 1 GiB.",
             1 << 20,
             1L << 40,
             Unit.BYTES),
