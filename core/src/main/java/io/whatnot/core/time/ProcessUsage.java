@@ -68,7 +68,7 @@ public record ProcessUsage(OptionalLong cpuNanos, OptionalLong contextSwitches) 
         try {
             status = new String(Files.readAllBytes(thread.resolve("status")), StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
-            return 0; // the thread has ended since the folder was listed
+            return lastSwitches.getOrDefault(thread, 0L); // the thread has just ended, or no more files can be opened
         }
         int at = status.indexOf(SWITCHES);
         if (at < 0) {

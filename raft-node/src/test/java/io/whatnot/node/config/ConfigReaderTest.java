@@ -287,7 +287,7 @@ final class ConfigReaderTest {
                         file() + ":8: insecure is \"perhaps\"; write true or false",
                         file() + ":10: raft.electionTimeoutMillis is \"soon\"; write a whole number of milliseconds"
                                 + " from 50 to 60000; you can add the unit ms, s or min",
-                        "by default: raft.logBytesMax is 536870912, but must be at least three times"
+                        "by default: raft.logBytesMax is 1073741824, but must be at least three times"
                                 + " raft.snapshotBytes, which is 1073741824 (" + file()
                                 + ":11), because the log contains"
                                 + " the entries since the last but one snapshot; raise raft.logBytesMax or lower"
