@@ -3,6 +3,7 @@ package io.whatnot.cli;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** A command that talks to the cluster. */
@@ -43,6 +44,11 @@ abstract class ConnectedCommand implements Callable<Integer> {
     /** Tells the terminal to do something. */
     void control(String sequence) {
         spec.commandLine().getOut().print(sequence);
+    }
+
+    /** The failure for an argument that breaks a rule. */
+    ParameterException wrongArgument(String message) {
+        return new ParameterException(spec.commandLine(), message);
     }
 
     PrintWriter err() {

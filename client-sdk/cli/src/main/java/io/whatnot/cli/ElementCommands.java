@@ -275,7 +275,9 @@ final class ElementCommands {
 
         private static String shortened(String text) {
             String line = text.lines().findFirst().orElse("");
-            return line.length() > 60 ? line.substring(0, 60) + "…" : line;
+            return line.length() > 60
+                    ? line.substring(0, 60) + "…"
+                    : line + (text.lines().count() > 1 ? "…" : "");
         }
     }
 }

@@ -7,6 +7,7 @@ import io.whatnot.client.WatchSubscription;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.Value;
 import io.whatnot.core.model.WatchEvent;
 import java.io.PrintWriter;
 import java.util.List;
@@ -30,18 +31,26 @@ final class WatchCommand extends ConnectedCommand {
     @Option(names = "--state", description = "First print the current elements.")
     private boolean state;
 
-    @Option(names = "--after", paramLabel = "REVISION", description = "Start with the events after this revision.")
+    @Option(
+            names = "--after",
+            paramLabel = "REVISION",
+            description = "Start with the events after this revision. Waits if it is in the future.")
     private Optional<Long> after = Optional.empty();
 
     @Option(names = "--previous", description = "Also print the value before each change.")
     private boolean previous;
 
-    @Option(names = "--events", paramLabel = "COUNT", description = "End after this number of events.")
+    @Option(
+            names = "--events",
+            paramLabel = "COUNT",
+            description = "End after this number of events. The elements of --state don't count.")
     private Optional<Long> events = Optional.empty();
 
     @Override
     @SuppressWarnings("try") // the watch only has to be open
     public Integer call() throws Exception {
+        requireAtLeast("--after", after, 0);
+        requireAtLeast("--events", events, 1);
         CountDownLatch ended = new CountDownLatch(1);
         try (NamespaceManager manager = connection().open()) {
             WatchRequest request = connection().namespace(manager).watch(path);
@@ -58,6 +67,17 @@ final class WatchCommand extends ConnectedCommand {
                 return printer.failed ? 1 : 0;
             }
         }
+    }
+
+    private void requireAtLeast(String option, Optional<Long> value, long least) {
+        if (value.isPresent() && value.get() < least) {
+            throw wrongArgument(option + " is " + value.get() + ", but must be at least " + least);
+        }
+    }
+
+    /** The text of a value, with its line breaks as {@code \n} and {@code \r}. */
+    private static String oneLine(Value value) {
+        return value.text().replace("\n", "\\n").replace("\r", "\\r");
     }
 
     private static final class Printer implements WatchListener {
@@ -78,9 +98,7 @@ final class WatchCommand extends ConnectedCommand {
         public void initialState(Revision at, List<ElementView> elements) {
             for (ElementView element : elements) {
                 if (!command.isShownAsJson(element)) {
-                    out.printf(
-                            "%12s  %-9s %s  %s%n",
-                            at, "is", element.path(), element.value().text());
+                    out.printf("%12s  %-9s %s  %s%n", at, "is", element.path(), oneLine(element.value()));
                 }
             }
             if (out.checkError()) {
@@ -92,19 +110,16 @@ final class WatchCommand extends ConnectedCommand {
         public void events(Revision at, List<WatchEvent> events) {
             for (WatchEvent event : events) {
                 if (left-- <= 0) {
-                    return;
+                    break;
                 }
                 if (command.isShownAsJson(event)) {
                     continue;
                 }
                 String what = event.target() != null
                         ? event.target() + " token " + event.token()
-                        : event.path()
-                                + (event.value() == null
-                                        ? ""
-                                        : "  " + event.value().text());
+                        : event.path() + (event.value() == null ? "" : "  " + oneLine(event.value()));
                 if (event.previous() != null) {
-                    what += "  (before: " + event.previous().text() + ")";
+                    what += "  (before: " + oneLine(event.previous()) + ")";
                 }
                 out.printf("%12s  %-9s %s  by %s, %s%n", at, event.change(), what, event.actor(), event.cause());
             }

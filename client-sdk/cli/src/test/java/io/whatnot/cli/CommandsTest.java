@@ -415,6 +415,31 @@ final class CommandsTest {
     }
 
     @Test
+    void aWatchEndsAfterItsLastEventAlsoInTheMiddleOfARevision() throws Exception {
+        run("put", "-n", "counted", "/a/b/c", "x");
+        Ran ran = CompletableFuture.supplyAsync(
+                        () -> run("watch", "-n", "counted", "--after", "0", "--events", "1", "-r", "/a"))
+                .get(30, TimeUnit.SECONDS);
+        assertThat(ran.out.lines()).singleElement().asString().contains("ADDED     /a ");
+    }
+
+    @Test
+    void aValueWithSeveralLinesTakesOneLineInAWatchAndInATree() throws Exception {
+        run("put", "-n", "lines", "/a", "one\ntwo");
+        Ran ran = CompletableFuture.supplyAsync(
+                        () -> run("watch", "-n", "lines", "--after", "0", "--events", "1", "/a"))
+                .get(30, TimeUnit.SECONDS);
+        assertThat(ran.out.lines()).singleElement().asString().contains("one\\ntwo");
+        assertThat(run("tree", "-n", "lines", "/").out).contains("a  one…");
+    }
+
+    @Test
+    void aWatchRefusesANegativeRevisionAndZeroEvents() {
+        assertThat(run("watch", "--after=-1").err).contains("--after is -1, but must be at least 0");
+        assertThat(run("watch", "--events=0").err).contains("--events is 0, but must be at least 1");
+    }
+
+    @Test
     void aWatchWhoseNamespaceIsDroppedSaysSoAndFails() throws Exception {
         run("put", "-n", "doomed", "/a", "x");
         StringWriter out = new StringWriter();
