@@ -37,7 +37,7 @@ public final class EventHistory {
      * @param events what watchers see, in order
      * @param dropped whether the namespace was dropped then
      */
-    public record Changes(long revision, List<EncodedEvent> events, boolean dropped) {}
+    public record Changes(long revision, List<SharedEvent> events, boolean dropped) {}
 
     /** A sequence of complete revisions. */
     private static final class Chunk {
@@ -79,7 +79,7 @@ public final class EventHistory {
     /** Adds a revision and discards the oldest ones that no longer fit. The latest is kept whatever its size. */
     public void add(Changes added) {
         int size = 0;
-        for (EncodedEvent each : added.events) {
+        for (SharedEvent each : added.events) {
             size += StoredEvent.size(each.event);
         }
         Chunk chunk = chunkFor(HEADER_BYTES + size);
@@ -89,7 +89,7 @@ public final class EventHistory {
             out.writeFixed32NoTag(size);
             out.writeFixed32NoTag(added.events.size());
             out.writeBoolNoTag(added.dropped);
-            for (EncodedEvent each : added.events) {
+            for (SharedEvent each : added.events) {
                 StoredEvent.write(each.event, out);
             }
             out.checkNoSpaceLeft();
@@ -216,10 +216,10 @@ public final class EventHistory {
             }
         }
 
-        private List<EncodedEvent> events(Revision revision, CodedInputStream in, int count) throws IOException {
-            List<EncodedEvent> events = new ArrayList<>(count);
+        private List<SharedEvent> events(Revision revision, CodedInputStream in, int count) throws IOException {
+            List<SharedEvent> events = new ArrayList<>(count);
             for (int i = 0; i < count; i++) {
-                events.add(new EncodedEvent(StoredEvent.read(namespace, revision, in)));
+                events.add(new SharedEvent(StoredEvent.read(namespace, revision, in)));
             }
             return events;
         }

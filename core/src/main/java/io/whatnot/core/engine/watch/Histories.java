@@ -90,16 +90,15 @@ public final class Histories {
             long revision = events.get(from).revision().value();
             if (from + 1 == events.size() || events.get(from + 1).revision().value() != revision) { // nearly always
                 WatchEvent only = events.get(from++);
-                added.add(
-                        new Dispatch(only.namespace(), new Changes(revision, List.of(new EncodedEvent(only)), false)));
+                added.add(new Dispatch(only.namespace(), new Changes(revision, List.of(new SharedEvent(only)), false)));
                 continue;
             }
-            Map<String, List<EncodedEvent>> byNamespace = new LinkedHashMap<>();
+            Map<String, List<SharedEvent>> byNamespace = new LinkedHashMap<>();
             for (; from < events.size() && events.get(from).revision().value() == revision; from++) {
                 WatchEvent event = events.get(from);
                 byNamespace
                         .computeIfAbsent(event.namespace(), n -> new ArrayList<>(1))
-                        .add(new EncodedEvent(event));
+                        .add(new SharedEvent(event));
             }
             byNamespace.forEach(
                     (namespace, group) -> added.add(new Dispatch(namespace, new Changes(revision, group, false))));
@@ -115,7 +114,7 @@ public final class Histories {
         }
         for (int i = at; i < added.size() && added.get(i).changes.revision() == drop.revision(); i++) {
             if (added.get(i).namespace.equals(drop.namespace())) {
-                List<EncodedEvent> events = added.get(i).changes.events();
+                List<SharedEvent> events = added.get(i).changes.events();
                 added.set(i, new Dispatch(drop.namespace(), new Changes(drop.revision(), events, true)));
                 return;
             }

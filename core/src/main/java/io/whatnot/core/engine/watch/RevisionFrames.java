@@ -8,7 +8,7 @@ final class RevisionFrames {
     private static final int FRAME_BYTES = 1 << 20;
 
     /** The events to send, with or without previous values. Watches with equal selections share frames. */
-    record Selection(List<EncodedEvent> events, boolean previousValue) {}
+    record Selection(List<SharedEvent> events, boolean previousValue) {}
 
     private RevisionFrames() {}
 
@@ -17,7 +17,7 @@ final class RevisionFrames {
         V1.Events.Builder frame = frame(revision, watches);
         int bytes = 0;
         long all = 0;
-        for (EncodedEvent event : selection.events) {
+        for (SharedEvent event : selection.events) {
             if (bytes > FRAME_BYTES) {
                 connection.send(V1.WatchReply.newBuilder().setEvents(frame).build());
                 frame = frame(revision, watches);

@@ -283,8 +283,8 @@ public final class WatchHub {
             return;
         }
         boolean single = changes.events().size() == 1; // nearly always: then all watches share the list
-        Map<Watch, List<EncodedEvent>> matched = new LinkedHashMap<>();
-        for (EncodedEvent encoded : changes.events()) {
+        Map<Watch, List<SharedEvent>> matched = new LinkedHashMap<>();
+        for (SharedEvent encoded : changes.events()) {
             WatchEvent event = encoded.event;
             to.matching(namespace, event.path(), watch -> {
                 if (changes.revision() <= watch.cursor

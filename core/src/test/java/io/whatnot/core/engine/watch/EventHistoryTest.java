@@ -68,10 +68,10 @@ final class EventHistoryTest {
             long largest = 0;
             for (int i = 0; i < 500; i++) {
                 revision += 1 + chance.nextInt(3);
-                List<EncodedEvent> events = new ArrayList<>();
+                List<SharedEvent> events = new ArrayList<>();
                 int size = 17;
                 for (int index = chance.nextInt(4); index >= 0; index--) {
-                    events.add(new EncodedEvent(event("n", revision, index, chance.nextInt(200))));
+                    events.add(new SharedEvent(event("n", revision, index, chance.nextInt(200))));
                     size += 300;
                 }
                 largest = Math.max(largest, size);

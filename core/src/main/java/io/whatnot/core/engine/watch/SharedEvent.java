@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
  * An event and its message. The message is built when the first watch needs it, and all connections share it. Equality
  * is by identity, so lists of events are cheap to compare.
  */
-final class EncodedEvent {
+final class SharedEvent {
     final WatchEvent event;
 
     private V1.@Nullable Event withPrevious;
     private V1.@Nullable Event withoutPrevious;
 
-    EncodedEvent(WatchEvent event) {
+    SharedEvent(WatchEvent event) {
         this.event = event;
     }
 
