@@ -5,6 +5,7 @@ import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.protocol.ResultCodec;
 import io.whatnot.core.protocol.v1.V1;
+import java.util.List;
 
 /** One watch as a node knows it. */
 public final class FakeWatch {
@@ -108,11 +109,12 @@ public final class FakeWatch {
     }
 
     /** The node ends it. */
-    public void ended(ErrorCode code) {
+    public void ended(ErrorCode code, String... members) {
         connection.forget(this);
         connection.say(V1.WatchReply.newBuilder()
                 .setEnded(V1.Ended.newBuilder()
                         .setWatch(id)
+                        .addAllMembers(List.of(members))
                         .setRefused(ResultCodec.encode(new Refused(code, "ended by the script")))));
     }
 

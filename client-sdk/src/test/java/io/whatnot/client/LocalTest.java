@@ -51,6 +51,15 @@ final class LocalTest {
         assertThat(names("x", 10)).isEmpty();
     }
 
+    @Test
+    void aNameCanBeginWithDots() throws Exception {
+        for (String name : List.of("-", ". ", "..x", ".git", "a")) {
+            ns.put("/jobs/" + name, Value.of("x"));
+        }
+        assertThat(names(".", 10)).containsExactly(". ", "..x", ".git");
+        assertThat(names("..", 10)).containsExactly("..x");
+    }
+
     private List<String> names(String beginning, int limit) throws InterruptedException {
         return ns.children("/jobs", beginning, limit, Consistency.LINEARIZABLE).stream()
                 .map(child -> child.path().name())

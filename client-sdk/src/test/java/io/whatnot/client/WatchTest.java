@@ -3,6 +3,7 @@ package io.whatnot.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whatnot.client.internal.ClientOptions;
 import io.whatnot.core.model.Change;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
@@ -287,6 +288,14 @@ final class WatchTest {
         assertThat(b.watch().start().getAfter()).isEqualTo(8);
         b.watch().events(9, "/a/2");
         assertThat(seen.lines).containsExactly("8 [/a/1]", "9 [/a/2]");
+    }
+
+    @Test
+    void aNewClientThatKnowsOneNodeAsksTheOtherMembersForEarlierEvents() {
+        NamespaceManager fresh = cluster.client(new ClientOptions(List.of("a:1"), "bob", "", 10_000, 5_000, 0.01));
+        fresh.namespace("shop").watch("/a").after(Revision.NONE).start(seen);
+        a.watch().ended(ErrorCode.COMPACTED, "a:1", "b:2");
+        assertThat(b.watch().start().getFromBeginning()).isTrue();
     }
 
     @Test

@@ -302,7 +302,9 @@ final class ClientNamespace implements Namespace {
         List<ElementView> found = new ArrayList<>();
         AbsolutePath after = parent;
         if (!beginning.isEmpty()) {
-            after = parent.resolve(SubPath.of(beginning)); // a page excludes its start path
+            // "." and ".." are not names. The first name that begins with one of them continues with a space.
+            String first = beginning.equals(".") || beginning.equals("..") ? beginning + " " : beginning;
+            after = parent.resolve(SubPath.of(first)); // a page excludes its start path
             get(after.toString(), consistency).ifPresent(found::add);
         }
         Query query = new Query.List(name, parent, false, false, after, limit, 0);

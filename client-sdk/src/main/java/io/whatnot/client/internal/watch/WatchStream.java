@@ -263,9 +263,7 @@ public final class WatchStream {
             case STATE -> state(from, reply.getState(), deferred);
             case EVENTS -> events(from, reply.getEvents(), deferred);
             case PROGRESS -> {
-                if (options.followLeader()) {
-                    view.membersAre(reply.getProgress().getMembersList());
-                }
+                noteMembers(reply.getProgress().getMembersList());
                 Set<Long> behind = Set.copyOf(reply.getProgress().getBehindList());
                 from.subscriptions.forEach((id, subscription) -> {
                     if (!behind.contains(id)) {
@@ -278,6 +276,12 @@ public final class WatchStream {
             case KIND_NOT_SET -> {
                 // a message type from a newer version
             }
+        }
+    }
+
+    private void noteMembers(List<String> endpoints) {
+        if (options.followLeader()) {
+            view.membersAre(endpoints);
         }
     }
 
@@ -334,6 +338,7 @@ public final class WatchStream {
                     from.endpoint,
                     subscription.cursor);
             subscription.forgetful.add(from.endpoint);
+            noteMembers(message.getMembersList());
             place(subscription, deferred);
         } else if (why.code() == ErrorCode.VIEW_EXPIRED || why.code().isRetryable()) {
             if (why.code() == ErrorCode.UNAVAILABLE) {

@@ -462,10 +462,7 @@ public final class WatchHub {
         if (watch.phase == Watch.Phase.ENDED) {
             return;
         }
-        counters.countRefusal(why.code());
-        watch.connection.send(V1.WatchReply.newBuilder()
-                .setEnded(V1.Ended.newBuilder().setWatch(watch.id).setRefused(ResultCodec.encode(why)))
-                .build());
+        refuse(watch.connection, watch.id, why);
         forget(watch);
     }
 
@@ -705,8 +702,10 @@ public final class WatchHub {
 
     private void refuse(WatchConnection connection, long id, Refused why) {
         counters.countRefusal(why.code());
-        connection.send(V1.WatchReply.newBuilder()
-                .setEnded(V1.Ended.newBuilder().setWatch(id).setRefused(ResultCodec.encode(why)))
-                .build());
+        V1.Ended.Builder ended = V1.Ended.newBuilder().setWatch(id).setRefused(ResultCodec.encode(why));
+        if (why.code() == ErrorCode.COMPACTED) {
+            ended.addAllMembers(members); // a new client has not had a progress message yet
+        }
+        connection.send(V1.WatchReply.newBuilder().setEnded(ended).build());
     }
 }

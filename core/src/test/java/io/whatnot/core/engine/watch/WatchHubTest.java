@@ -336,6 +336,19 @@ class WatchHubTest {
     }
 
     @Test
+    void aCompactedWatchIsToldWhereTheMembersAre() {
+        node.hub.membersAre(List.of("a:1", "b:1"));
+        node.apply(new Request(0, 0, 0, List.of(), "", new ClusterCommand.Epoch(7, 0)));
+        client.start(1, WatchClient.watching("/").setFromBeginning(true));
+        node.settle();
+        assertThat(client.stream.frames)
+                .filteredOn(V1.WatchReply::hasEnded)
+                .singleElement()
+                .satisfies(
+                        reply -> assertThat(reply.getEnded().getMembersList()).containsExactly("a:1", "b:1"));
+    }
+
+    @Test
     void aWatchFromTheBeginningWithAnotherStartIsRefused() {
         client.start(1, WatchClient.watching("/").setFromBeginning(true).setAfter(1));
         client.start(2, WatchClient.watching("/").setFromBeginning(true).setInitialState(true));
