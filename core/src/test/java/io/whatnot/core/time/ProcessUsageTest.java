@@ -46,7 +46,7 @@ final class ProcessUsageTest {
         sleeper.join();
         TimeUnit.MILLISECONDS.sleep(50); // Linux removes the thread a moment after join() returns
 
-        assertThat(whileAlive - before).isGreaterThanOrEqualTo(sleeps / 2); // a very short sleep may need no switch
+        assertThat(whileAlive - before).isGreaterThanOrEqualTo(sleeps);
         assertThat(ProcessUsage.now().contextSwitches().orElseThrow()).isGreaterThanOrEqualTo(whileAlive);
     }
 }
