@@ -172,7 +172,7 @@ public interface Namespace {
 
     /**
      * The first registered children of an element whose names begin so, in order and without their values: for suggestions, for example. Costs two short
-     * reads, however many children there are.
+     * reads, however many children there are, and a few more if the paths are very long. The reads can be from different revisions.
      *
      * @param beginning what the names begin with; empty for all
      * @param limit how many at most, 1 to 1,000

@@ -28,7 +28,7 @@ public interface WatchListener {
     void events(Revision at, List<WatchEvent> events);
 
     /**
-     * Some events are lost, because no node has them any more. The current state follows with {@link #initialState}.
+     * Some events are lost, because no node that answers has them any more. The current state follows with {@link #initialState}.
      *
      * @param last the revision up to which the watch has delivered all events
      * @param now the revision of the state that follows

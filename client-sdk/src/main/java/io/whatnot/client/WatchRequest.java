@@ -16,7 +16,7 @@ public interface WatchRequest {
 
     /**
      * Delivers all events after this revision; default: all events after the start of the watch. With {@link Revision#NONE},
-     * these are all events since the cluster began. If no node has them any more, the listener gets {@link
+     * these are all events since the cluster began. If no node that answers has them any more, the listener gets {@link
      * WatchListener#resynced}. Can't be combined with {@link #initialState}.
      */
     WatchRequest after(Revision revision);

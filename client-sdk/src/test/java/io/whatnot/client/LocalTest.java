@@ -60,6 +60,28 @@ final class LocalTest {
         assertThat(names("..", 10)).containsExactly("..x");
     }
 
+    @Test
+    void childrenWithLongPathsAreFoundUpToTheLimit() throws Exception {
+        String parent = ("/" + "p".repeat(250)).repeat(12);
+        for (int i = 1_000; i < 1_600; i++) {
+            ns.register(parent + "/n" + i);
+        }
+        ns.register(parent + "/other");
+        assertThat(ns.children(parent, "n", 500, Consistency.LINEARIZABLE)).hasSize(500);
+        assertThat(ns.children(parent, "n", 1_000, Consistency.LINEARIZABLE))
+                .hasSize(600)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aChildWhoseWholeNameIsTheBeginningComesWithoutItsValueToo() throws Exception {
+        ns.put("/jobs/a", Value.of("x"));
+        ns.put("/jobs/ab", Value.of("x"));
+        assertThat(ns.children("/jobs", "a", 5, Consistency.LINEARIZABLE))
+                .extracting(child -> child.value())
+                .containsExactly(Value.NONE, Value.NONE);
+    }
+
     private List<String> names(String beginning, int limit) throws InterruptedException {
         return ns.children("/jobs", beginning, limit, Consistency.LINEARIZABLE).stream()
                 .map(child -> child.path().name())

@@ -333,6 +333,28 @@ final class WatchTest {
     }
 
     @Test
+    void twoSilentNodesDoNotKeepAWatchFromTheNodeThatHasItsEvents() {
+        FakeCluster four = new FakeCluster("a:1", "b:2", "c:3", "d:4");
+        four.client().namespace("shop").watch("/a").after(new Revision(5)).start(seen);
+        four.node("b:2").saysNothingOfWatches();
+        four.node("c:3").saysNothingOfWatches();
+        four.node("a:1").watch().ended(ErrorCode.COMPACTED);
+        four.clock.pass(Duration.ofSeconds(8));
+        assertThat(four.node("d:4").watches()).hasSize(1);
+        assertThat(four.node("d:4").watch().start().getAfter()).isEqualTo(5);
+    }
+
+    @Test
+    void ifAllOtherNodesAreSilentTheStateFollows() {
+        start();
+        b.saysNothingOfWatches();
+        c.saysNothingOfWatches();
+        a.watch().ended(ErrorCode.COMPACTED);
+        cluster.clock.pass(Duration.ofSeconds(8));
+        assertThat(a.watch().start().getInitialState()).isTrue();
+    }
+
+    @Test
     void whatIsToldAfreshIsNeverOlderThanWhatWasDelivered() {
         start();
         a.watch().events(80, "/a/1");

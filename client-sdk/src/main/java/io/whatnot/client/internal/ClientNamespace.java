@@ -305,14 +305,36 @@ final class ClientNamespace implements Namespace {
             // "." and ".." are not names. The first name that begins with one of them continues with a space.
             String first = beginning.equals(".") || beginning.equals("..") ? beginning + " " : beginning;
             after = parent.resolve(SubPath.of(first)); // a page excludes its start path
-            get(after.toString(), consistency).ifPresent(found::add);
+            get(after.toString(), consistency)
+                    .map(ClientNamespace::withoutValue)
+                    .ifPresent(found::add);
         }
-        Query query = new Query.List(name, parent, false, false, after, limit, 0);
-        Errors.await(requests.read(query, consistency, Result.Page.class)).elements().stream()
-                .takeWhile(child -> child.path().name().startsWith(beginning))
-                .limit(limit - found.size())
-                .forEach(found::add);
-        return found;
+        while (true) { // long paths shorten a page
+            Query query = new Query.List(name, parent, false, false, after, limit, 0);
+            Result.Page page = Errors.await(requests.read(query, consistency, Result.Page.class));
+            for (ElementView child : page.elements()) {
+                if (found.size() == limit || !child.path().name().startsWith(beginning)) {
+                    return found;
+                }
+                found.add(child);
+                after = child.path();
+            }
+            if (found.size() == limit || !page.more()) {
+                return found;
+            }
+        }
+    }
+
+    private static ElementView withoutValue(ElementView element) {
+        return new ElementView(
+                element.path(),
+                Value.NONE,
+                element.version(),
+                element.createRevision(),
+                element.modRevision(),
+                element.actor(),
+                element.ttlMillis(),
+                element.ephemeralSession());
     }
 
     @Override

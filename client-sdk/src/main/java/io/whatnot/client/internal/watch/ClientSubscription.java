@@ -57,7 +57,7 @@ final class ClientSubscription implements WatchSubscription {
     boolean wantsState;
     /** Whether the state is needed because the events after {@link #lostAfter} are lost. */
     boolean resyncing;
-    /** Nodes that no longer have the events after the cursor. */
+    /** Nodes that no longer have the events after the cursor, or did not answer when they were asked for them. */
     final Set<String> forgetful = new HashSet<>();
 
     private long lostAfter;

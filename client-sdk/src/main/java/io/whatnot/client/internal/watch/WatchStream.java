@@ -41,7 +41,7 @@ import org.slf4j.Logger;
 
 /**
  * Keeps watches running. If a watch's node is lost or no longer has the needed events, the watch resumes on another
- * node after its last revision. If no node has the events, the watch restarts from the current state and notifies its
+ * node after its last revision. If no node that answers has the events, the watch restarts from the current state and notifies its
  * listener.
  */
 public final class WatchStream {
@@ -392,7 +392,13 @@ public final class WatchStream {
         view.failed(gone.endpoint, scheduler.nanoTime());
         deferred.add(gone::close);
         List<ClientSubscription> displaced = List.copyOf(gone.subscriptions.values());
-        displaced.forEach(subscription -> subscription.connection = null);
+        for (ClientSubscription subscription : displaced) {
+            subscription.connection = null;
+            // A watch that searches for its events asks each node once, or it would alternate between silent nodes.
+            if (!gone.open && !subscription.forgetful.isEmpty()) {
+                subscription.forgetful.add(gone.endpoint);
+            }
+        }
         gone.subscriptions.clear();
         long pause = failures == 0 ? 1 : Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(failures, 5));
         failures++;
