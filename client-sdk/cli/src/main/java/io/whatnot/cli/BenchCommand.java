@@ -256,8 +256,7 @@ final class BenchCommand {
             name = "contended",
             mixinStandardHelpOptions = true,
             description = "All workers lock and unlock the same path. Latency includes the time in the queue. The"
-                    + " queue is fair if the slowest and the fastest worker get the lock equally often, with a"
-                    + " difference of at most one.")
+                    + " queue is fair if the slowest and the fastest worker get the lock about equally often.")
     static final class Contended extends WithWorkers {
         @Override
         Workload workload(List<Namespace> sessions) {

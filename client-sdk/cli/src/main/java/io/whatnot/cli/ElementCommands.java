@@ -40,6 +40,17 @@ final class ElementCommands {
         }
 
         abstract int run(Namespace namespace, PrintWriter out) throws Exception;
+
+        /** The root is never missing, even if nobody has used the namespace yet. */
+        static boolean isMissing(Namespace namespace, String path) throws InterruptedException {
+            return !namespace.element(path).path().isRoot() && !namespace.exists(path);
+        }
+
+        /** Says that the element does not exist, and returns the exit code for that. */
+        int missing(String path) {
+            err().println("there is no element at " + path);
+            return 1;
+        }
     }
 
     /** Shows a value. */
@@ -68,8 +79,7 @@ final class ElementCommands {
         int run(Namespace namespace, PrintWriter out) throws InterruptedException {
             Optional<ElementView> found = namespace.get(path, reading.consistency);
             if (found.isEmpty()) {
-                err().println("there is no element at " + path);
-                return 1;
+                return missing(path);
             }
             ElementView element = found.get();
             if (isShownAsJson(element)) {
@@ -228,7 +238,10 @@ final class ElementCommands {
     }
 
     /** Lists children. */
-    @Command(name = "ls", mixinStandardHelpOptions = true, description = "Lists the children of an element.")
+    @Command(
+            name = "ls",
+            mixinStandardHelpOptions = true,
+            description = "Lists the children of an element. Exit code 1 if the element does not exist.")
     static final class List extends OnElement {
         @Parameters(paramLabel = "PATH", defaultValue = "/")
         private String path = "";
@@ -236,6 +249,9 @@ final class ElementCommands {
         @Override
         int run(Namespace namespace, PrintWriter out) throws InterruptedException {
             java.util.List<ElementView> children = namespace.children(path);
+            if (children.isEmpty() && isMissing(namespace, path)) {
+                return missing(path);
+            }
             if (isShownAsJson(children)) {
                 return 0;
             }
@@ -249,7 +265,10 @@ final class ElementCommands {
     }
 
     /** Shows a subtree. */
-    @Command(name = "tree", mixinStandardHelpOptions = true, description = "Shows everything below an element.")
+    @Command(
+            name = "tree",
+            mixinStandardHelpOptions = true,
+            description = "Shows everything below an element. Exit code 1 if the element does not exist.")
     static final class Tree extends OnElement {
         @Parameters(paramLabel = "PATH", defaultValue = "/")
         private String path = "";
@@ -257,6 +276,9 @@ final class ElementCommands {
         @Override
         int run(Namespace namespace, PrintWriter out) throws InterruptedException {
             java.util.List<ElementView> elements = namespace.subtree(path);
+            if (elements.isEmpty() && isMissing(namespace, path)) {
+                return missing(path);
+            }
             if (isShownAsJson(elements)) {
                 return 0;
             }

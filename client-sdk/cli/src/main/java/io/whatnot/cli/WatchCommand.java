@@ -43,7 +43,8 @@ final class WatchCommand extends ConnectedCommand {
     @Option(
             names = "--events",
             paramLabel = "COUNT",
-            description = "End after this number of events. The elements of --state don't count.")
+            description =
+                    "End after this number of events, with a warning if the last revision has more. The elements of --state don't count.")
     private Optional<Long> events = Optional.empty();
 
     @Override
@@ -108,10 +109,9 @@ final class WatchCommand extends ConnectedCommand {
 
         @Override
         public void events(Revision at, List<WatchEvent> events) {
-            for (WatchEvent event : events) {
-                if (left-- <= 0) {
-                    break;
-                }
+            int shown = (int) Math.min(left, events.size());
+            left -= shown;
+            for (WatchEvent event : events.subList(0, shown)) {
                 if (command.isShownAsJson(event)) {
                     continue;
                 }
@@ -123,7 +123,13 @@ final class WatchCommand extends ConnectedCommand {
                 }
                 out.printf("%12s  %-9s %s  by %s, %s%n", at, event.change(), what, event.actor(), event.cause());
             }
-            if (left <= 0 || out.checkError()) { // or nobody reads any more
+            if (shown > 0 && shown < events.size()) {
+                command.err()
+                        .printf(
+                                "--events has left out %d of the %d events of revision %s. To get them, watch again with --after %d.%n",
+                                events.size() - shown, events.size(), at, at.value() - 1);
+            }
+            if (left == 0 || out.checkError()) { // or nobody reads any more
                 ended.countDown();
             }
         }

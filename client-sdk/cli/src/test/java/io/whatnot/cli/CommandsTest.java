@@ -424,6 +424,29 @@ final class CommandsTest {
     }
 
     @Test
+    void aWatchWarnsOnlyIfItLeavesOutEventsOfItsLastRevision() throws Exception {
+        run("put", "-n", "cut", "/a/b/c", "x");
+        Ran cut = CompletableFuture.supplyAsync(
+                        () -> run("watch", "-n", "cut", "--after", "0", "--events", "2", "-r", "/a"))
+                .get(30, TimeUnit.SECONDS);
+        assertThat(cut.err).contains("--events has left out 1 of the 3 events of revision", "--after ");
+        Ran whole = CompletableFuture.supplyAsync(
+                        () -> run("watch", "-n", "cut", "--after", "0", "--events", "3", "-r", "/a"))
+                .get(30, TimeUnit.SECONDS);
+        assertThat(whole.err).isEmpty();
+    }
+
+    @Test
+    void listingAMissingElementFailsButListingAnEmptyOneDoesNot() {
+        for (String command : List.of("ls", "tree")) {
+            assertThat(run(command, "-n", "never-used", "/").code).isEqualTo(DONE);
+            run("register", "/empty");
+            assertThat(run(command, "/empty").code).isEqualTo(DONE);
+            assertThat(run(command, "/emtpy")).isEqualTo(new Ran(FAILED, "", "there is no element at /emtpy\n"));
+        }
+    }
+
+    @Test
     void aValueWithSeveralLinesTakesOneLineInAWatchAndInATree() throws Exception {
         run("put", "-n", "lines", "/a", "one\ntwo");
         Ran ran = CompletableFuture.supplyAsync(

@@ -58,8 +58,8 @@ public final class ResultTable {
     /** Prints what has to be known to read the lines above. */
     public void end() {
         if (unsteady) {
-            out.println("* The rate may not have been steady yet. This check needs a warm-up of at least 8 s."
-                    + " Run the benchmark again, or raise --warm-up.");
+            out.println(
+                    "* The rate may not have been steady yet. Run the benchmark again, with a --warm-up of at least 8 s.");
         }
         out.flush();
     }
