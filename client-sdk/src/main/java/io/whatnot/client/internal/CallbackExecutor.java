@@ -18,6 +18,9 @@ import org.slf4j.Logger;
  * over 100 ms at the current rate. The executor then starts more threads, up to a limit. At the limit, tasks wait for a
  * free thread.
  *
+ * <p>An extra thread ends after 10 s without work, or after 10 s of tasks that did not block. The second rule is needed
+ * because the threads take turns: under steady load, none of them is without work for long.
+ *
  * <p>The executor never rejects a task. If it can't start a thread, it retries until it succeeds.
  */
 final class CallbackExecutor implements GatheringExecutor {
@@ -25,8 +28,10 @@ final class CallbackExecutor implements GatheringExecutor {
     private static final long WAIT_MILLIS_MAX = 20;
     /** The threads must be able to drain the queue within this many intervals of {@link #WAIT_MILLIS_MAX}. */
     private static final int INTERVALS_MAX = 5;
-    /** How long a thread without work lives. */
+    /** How long a thread lives if it is not needed. */
     private static final long IDLE_MILLIS_MAX = 10_000;
+    /** Tasks that take less time on average don't count as blocking. A call to the cluster takes longer. */
+    private static final long QUICK_NANOS = 100_000;
 
     private record Task(Runnable action, long addedNanos) {}
 
@@ -145,15 +150,47 @@ final class CallbackExecutor implements GatheringExecutor {
     }
 
     private void work() {
+        Durations durations = new Durations();
         try {
             for (Task task = next(); task != null; task = next()) {
+                if (threads.get() <= threadsUsual) {
+                    run(task);
+                    continue;
+                }
+                long start = scheduler.nanoTime();
                 run(task);
+                // All other threads may be blocked. So this one ends only if another one waits for work.
+                if (durations.endsQuickPeriod(start, scheduler.nanoTime()) && released.hasQueuedThreads()) {
+                    return;
+                }
             }
         } finally {
             threads.decrementAndGet();
             if (released.availablePermits() > 0 && !tasks.isEmpty()) { // a task arrived while this thread was ending
                 addThread();
             }
+        }
+    }
+
+    /** How long the tasks of one thread take, in periods of {@link #IDLE_MILLIS_MAX}. */
+    private static final class Durations {
+        private long sinceNanos;
+        private long sumNanos;
+        private long count;
+
+        /** Counts a task. Returns true if it ends a period whose tasks were quick. */
+        boolean endsQuickPeriod(long startNanos, long endNanos) {
+            if (count++ == 0) {
+                sinceNanos = startNanos;
+                sumNanos = 0;
+            }
+            sumNanos += endNanos - startNanos;
+            if (endNanos - sinceNanos < TimeUnit.MILLISECONDS.toNanos(IDLE_MILLIS_MAX)) {
+                return false;
+            }
+            long meanNanos = sumNanos / count;
+            count = 0;
+            return meanNanos < QUICK_NANOS;
         }
     }
 

@@ -167,6 +167,89 @@ final class CallbackExecutorTest {
         usual.close();
     }
 
+    /** An executor that has started three extra threads, and whose clock the test moves. */
+    private final class Grown implements AutoCloseable {
+        final ManualScheduler time = new ManualScheduler();
+        final CallbackExecutor executor = new CallbackExecutor(LOG, time, newThread, 1, 4);
+        final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+
+        Grown() throws InterruptedException {
+            CountDownLatch running = new CountDownLatch(4);
+            CountDownLatch ended = new CountDownLatch(4);
+            CountDownLatch mayEnd = new CountDownLatch(1);
+            for (int i = 0; i < 4; i++) {
+                executor.execute(() -> {
+                    threads.add(Thread.currentThread());
+                    running.countDown();
+                    await(mayEnd);
+                    ended.countDown();
+                });
+            }
+            while (!running.await(1, TimeUnit.MILLISECONDS)) {
+                time.passMillis(25);
+            }
+            mayEnd.countDown();
+            await(ended);
+        }
+
+        /** Runs one task in each second, for five minutes of the test's clock. */
+        void runSteadily(Runnable task) throws InterruptedException {
+            for (int second = 0; second < 300; second++) {
+                CountDownLatch ran = new CountDownLatch(1);
+                executor.execute(() -> {
+                    task.run();
+                    ran.countDown();
+                });
+                await(ran);
+                do {
+                    Thread.sleep(1); // until the thread has read the clock
+                } while (threads.stream().anyMatch(thread -> thread.getState() == Thread.State.RUNNABLE));
+                time.passMillis(1_000);
+            }
+        }
+
+        long living() {
+            return threads.stream().filter(Thread::isAlive).count();
+        }
+
+        @Override
+        public void close() {
+            executor.close();
+        }
+    }
+
+    @Test
+    void extraThreadsEndUnderSteadyLoadThatDoesNotBlock() throws InterruptedException {
+        try (Grown grown = new Grown()) {
+            grown.runSteadily(() -> {});
+
+            assertThat(grown.living()).isEqualTo(1);
+            assertThat(started).hasValue(4);
+        }
+    }
+
+    @Test
+    void extraThreadsStayWhileTasksBlock() throws InterruptedException {
+        try (Grown grown = new Grown()) {
+            grown.runSteadily(() -> grown.time.passMillis(1));
+
+            assertThat(grown.living()).isEqualTo(4);
+        }
+    }
+
+    @Test
+    void theLastFreeThreadStaysWhileAnotherIsBlocked() throws InterruptedException {
+        CountDownLatch end = new CountDownLatch(1);
+        try (Grown grown = new Grown()) {
+            grown.executor.execute(() -> await(end));
+            grown.runSteadily(() -> {});
+
+            assertThat(grown.living()).isEqualTo(2);
+        } finally {
+            end.countDown();
+        }
+    }
+
     @Test
     void atTheLimitTasksWaitUntilAnotherReturns() {
         CountDownLatch blocked = new CountDownLatch(8);
