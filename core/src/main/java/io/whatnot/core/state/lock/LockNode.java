@@ -5,7 +5,6 @@ import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Mode;
 import io.whatnot.core.model.SubPath;
 import io.whatnot.core.model.Target;
-import io.whatnot.core.state.map.Abbreviations;
 import io.whatnot.core.state.map.Edit;
 import io.whatnot.core.state.map.OrderedMap;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The edit that created a node changes it in place; any other edit copies it.
  */
 final class LockNode {
-    private static final OrderedMap<String, LockNode> NO_CHILDREN =
-            OrderedMap.empty(SubPath::compareNames, Abbreviations::ofName);
+    private static final OrderedMap<String, LockNode> NO_CHILDREN = OrderedMap.empty(SubPath::compareNames);
 
     private final Edit edit;
     private ByKind<LeaseId, Owner> held = ByKind.empty();

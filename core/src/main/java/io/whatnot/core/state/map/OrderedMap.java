@@ -352,13 +352,18 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
         if (key instanceof Long number && order == EMPTY.order) {
             return searchNumber(node, number, from);
         }
-        long abbreviation = abbreviator == null ? 0 : abbreviator.applyAsLong(key);
+        if (abbreviator != null) {
+            return searchAbbreviated(node, key, abbreviator.applyAsLong(key), from);
+        }
+        // Calling the key directly saves a cast and a call in each step.
+        @SuppressWarnings("unchecked") // empty() takes only such keys
+        Comparable<K> natural = order == EMPTY.order ? (Comparable<K>) key : null;
         int low = from;
         int high = node.count;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            long found = abbreviator == null ? 0 : node.abbreviations[middle];
-            int compared = found == abbreviation ? compare(key, key(node, middle)) : Long.compare(abbreviation, found);
+            int compared =
+                    natural != null ? natural.compareTo(key(node, middle)) : order.compare(key, key(node, middle));
             if (compared == 0) {
                 return middle;
             }
@@ -371,13 +376,24 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
         return -low - 1;
     }
 
-    /** Calls through interfaces are slow here, because all maps share this code. So it makes as few as it can. */
-    @SuppressWarnings("unchecked") // empty() takes only comparable keys
-    private int compare(K key, K other) {
-        if (order != EMPTY.order) {
-            return order.compare(key, other);
+    private int searchAbbreviated(Node node, K key, long abbreviation, int from) {
+        int low = from;
+        int high = node.count;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            long found = node.abbreviations[middle];
+            int compared =
+                    found == abbreviation ? order.compare(key, key(node, middle)) : Long.compare(abbreviation, found);
+            if (compared == 0) {
+                return middle;
+            }
+            if (compared > 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
         }
-        return key instanceof String text ? text.compareTo((String) other) : ((Comparable<K>) key).compareTo(other);
+        return -low - 1;
     }
 
     /** Searches Long keys, which many maps use, without the comparator. This takes a third of the time. */

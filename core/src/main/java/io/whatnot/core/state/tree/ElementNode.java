@@ -1,7 +1,6 @@
 package io.whatnot.core.state.tree;
 
 import io.whatnot.core.model.SubPath;
-import io.whatnot.core.state.map.Abbreviations;
 import io.whatnot.core.state.map.Edit;
 import io.whatnot.core.state.map.OrderedMap;
 
@@ -10,7 +9,7 @@ import io.whatnot.core.state.map.OrderedMap;
  */
 final class ElementNode {
     static final OrderedMap<String, ElementNode> NO_CHILDREN =
-            OrderedMap.empty(SubPath::compareNames, Abbreviations::ofName);
+            OrderedMap.empty(SubPath::compareNames, ElementNode::abbreviate);
 
     private final Edit edit;
     Element element;
@@ -27,6 +26,22 @@ final class ElementNode {
         this.edit = edit;
         this.element = element;
         this.children = NO_CHILDREN;
+    }
+
+    /**
+     * Packs the first nine characters of a name into a number, with seven bits for each. A smaller name never gets a
+     * greater number. All characters outside ASCII count as one character that ends the name.
+     */
+    static long abbreviate(String name) {
+        long packed = 0;
+        for (int i = 0; i < Math.min(9, name.length()); i++) {
+            long character = Math.min(0x7f, name.charAt(i));
+            packed |= character << (56 - 7 * i);
+            if (character == 0x7f) {
+                break;
+            }
+        }
+        return packed;
     }
 
     /** Returns this node if the edit owns it, otherwise a copy that the edit owns. */

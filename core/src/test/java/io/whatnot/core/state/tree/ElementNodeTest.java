@@ -1,4 +1,4 @@
-package io.whatnot.core.state.map;
+package io.whatnot.core.state.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class AbbreviationsTest {
+final class ElementNodeTest {
     private static final List<String> CHARACTERS =
             List.of("", " ", "a", "~", "\u00e9", "\u4e2d", "\uffee", "\ud83d\ude00");
 
@@ -23,11 +23,11 @@ final class AbbreviationsTest {
         }
         names.sort(SubPath::compareNames);
 
-        assertThat(names.stream().map(Abbreviations::ofName).toList()).isSorted();
+        assertThat(names.stream().map(ElementNode::abbreviate).toList()).isSorted();
     }
 
     @Test
     void namesThatDifferInTheFirstNineCharactersHaveDifferentAbbreviations() {
-        assertThat(Abbreviations.ofName("123456788")).isLessThan(Abbreviations.ofName("123456789"));
+        assertThat(ElementNode.abbreviate("123456788")).isLessThan(ElementNode.abbreviate("123456789"));
     }
 }
