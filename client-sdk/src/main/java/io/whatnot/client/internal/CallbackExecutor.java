@@ -18,8 +18,8 @@ import org.slf4j.Logger;
  * over 100 ms at the current rate. The executor then starts more threads, up to a limit. At the limit, tasks wait for a
  * free thread.
  *
- * <p>An extra thread ends after 10 s without work, or after 10 s of tasks that did not block. The second rule is needed
- * because the threads take turns: under steady load, none of them is without work for long.
+ * <p>An extra thread ends after 10 s without work, or after 10 s in which its tasks took less than 0.1 ms on average.
+ * The second rule is needed because the threads take turns: under steady load, none of them is without work for long.
  *
  * <p>The executor never rejects a task. If it can't start a thread, it retries until it succeeds.
  */
@@ -128,6 +128,11 @@ final class CallbackExecutor implements GatheringExecutor {
     /** Lets threads end as soon as they have no work. Tasks that come later are still run. */
     void close() {
         closed = true;
+        // The timer stops, so no later check will start threads for tasks that wait behind a blocked one.
+        int more = Math.min(released.availablePermits(), threadsMax - threads.get());
+        while (more > 0 && !tasks.isEmpty() && startThread()) {
+            more--;
+        }
         released.release(threads.get()); // a thread that gets a permit and finds no task ends
     }
 

@@ -310,6 +310,24 @@ final class CallbackExecutorTest {
     }
 
     @Test
+    void aTaskThatWaitsBehindBlockedTasksRunsWhenItIsClosed() {
+        CallbackExecutor withoutTimer = new CallbackExecutor(LOG, new ManualScheduler(), newThread, 1, 8);
+        CountDownLatch last = new CountDownLatch(1);
+        CountDownLatch ended = new CountDownLatch(3);
+        for (int i = 0; i < 3; i++) {
+            withoutTimer.execute(() -> {
+                await(last);
+                ended.countDown();
+            });
+        }
+        withoutTimer.execute(last::countDown);
+
+        withoutTimer.close();
+
+        await(ended);
+    }
+
+    @Test
     void whatComesAfterItIsClosedStillRuns() {
         scheduler.close();
         executor.close();
