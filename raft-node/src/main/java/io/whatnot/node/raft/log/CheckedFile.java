@@ -1,8 +1,8 @@
 package io.whatnot.node.raft.log;
 
+import java.io.FileOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,6 +16,9 @@ import java.util.zip.CRC32C;
 /**
  * A small, critical file with readable {@code key=value} lines and a checksum. A write goes to a temporary file, which
  * is synced and renamed, so the file is always complete.
+ *
+ * <p>An interrupt does not fail a write. A node that stops interrupts its threads, and a {@code FileChannel} would then
+ * fail like a broken disk.
  *
  * @param path the file's path
  * @param purpose the error text if the file can't be read: what it is for, and what to do
@@ -91,13 +94,9 @@ record CheckedFile(Path path, String purpose, String remedy) {
     void write(String lines) throws IOException {
         byte[] bytes = (lines + CHECKSUM + checksum(lines) + "\n").getBytes(StandardCharsets.UTF_8);
         Path beside = path.resolveSibling(path.getFileName() + ".new");
-        try (FileChannel channel = FileChannel.open(
-                beside, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer buffer = ByteBuffer.wrap(bytes);
-            while (buffer.hasRemaining()) {
-                channel.write(buffer);
-            }
-            channel.force(true);
+        try (FileOutputStream out = new FileOutputStream(beside.toFile())) {
+            out.write(bytes);
+            out.getFD().sync();
         }
         Files.move(beside, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         sync(path.toAbsolutePath().resolveSibling("."));
@@ -105,8 +104,8 @@ record CheckedFile(Path path, String purpose, String remedy) {
 
     /** Syncs a file's content, or a folder's entries, to disk. */
     static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
+        try (AsynchronousFileChannel channel = AsynchronousFileChannel.open(path, StandardOpenOption.READ)) {
+            channel.force(true); // waits like that of a FileChannel, but ignores interrupts
         }
     }
 

@@ -35,6 +35,7 @@ public final class DataFolder {
     private final boolean whole;
     private final AtomicBoolean told;
     private boolean distrusted;
+    private boolean closed;
 
     private DataFolder(
             Path folder,
@@ -325,7 +326,7 @@ public final class DataFolder {
     }
 
     private synchronized void writeWhole(boolean all) {
-        if (distrusted) {
+        if (distrusted || closed) {
             return;
         }
         try {
@@ -336,9 +337,16 @@ public final class DataFolder {
         }
     }
 
-    /** Closes the log and deletes temporary files. */
+    /**
+     * Closes the log and deletes temporary files. A running write of the metadata ends first and no later one begins,
+     * so the next start can use the folder at once.
+     */
     public void close() {
         storage.shutdown();
+        metadata.close();
+        synchronized (this) {
+            closed = true;
+        }
         try {
             LogFolder.deleteAll(volatileFolder());
         } catch (IOException e) {

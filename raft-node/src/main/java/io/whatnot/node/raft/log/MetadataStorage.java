@@ -30,6 +30,7 @@ public final class MetadataStorage implements RaftMetaStorage {
     private final FatalError fatal;
     private volatile RaftMetadata metadata;
     private volatile boolean writing;
+    private boolean closed;
 
     public MetadataStorage(MetadataFile file, RaftMetadata metadata, FatalError fatal) {
         this.file = file;
@@ -44,6 +45,11 @@ public final class MetadataStorage implements RaftMetaStorage {
 
     @Override
     public void shutdown() {}
+
+    /** Waits for a running write, and refuses later changes. */
+    synchronized void close() {
+        closed = true;
+    }
 
     /** Returns the metadata that is on disk. Never waits for a write. */
     public RaftMetadata metadata() {
@@ -60,6 +66,9 @@ public final class MetadataStorage implements RaftMetaStorage {
         RaftMetadata changed = change.apply(metadata);
         if (changed.equals(metadata)) {
             return true;
+        }
+        if (closed) {
+            return false;
         }
         writing = true;
         try {

@@ -201,6 +201,38 @@ final class DataFolderTest {
         assertThat(fatal).isEmpty();
     }
 
+    /** A node that stops interrupts its threads, also while they write. */
+    @Test
+    void anInterruptDoesNotFailAWrite() throws IOException {
+        DataFolder running = start(true);
+
+        Thread.currentThread().interrupt();
+        try {
+            running.metadata().setTerm(5);
+            running.becomesIncomplete();
+        } finally {
+            assertThat(Thread.interrupted()).as("the interrupt is kept").isTrue();
+        }
+
+        assertThat(fatal).isEmpty();
+        assertThat(new MetadataFile(folder).read().orElseThrow().term()).isEqualTo(5);
+        assertThat(owner()).contains("whole=false");
+    }
+
+    /** An embedded node can start again in the same process, while a thread of its last run is still alive. */
+    @Test
+    void aClosedFolderDoesNotOverwriteTheFilesOfTheNextStart() throws IOException {
+        DataFolder closed = start(true);
+        vote(start(true), 5);
+
+        assertThat(closed.metadata().change(old -> old.withAtLeast(0, 1_024))).isFalse();
+        closed.becomesIncomplete();
+
+        assertThat(new MetadataFile(folder).read().orElseThrow().term()).isEqualTo(5);
+        assertThat(owner()).contains("whole=true");
+        assertThat(fatal).isEmpty();
+    }
+
     @Test
     void aLogThatIsNotTrustedAnyMoreIsNoMemory() throws IOException {
         makeVoter();
