@@ -8,6 +8,7 @@ import io.whatnot.node.raft.recovery.UnsafeRecoveryTool;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
@@ -96,6 +97,27 @@ public final class NodeMain {
     private static void run(NodeConfig config, Logger log) throws InterruptedException {
         OutOfMemoryExit.install();
         CountDownLatch stop = new CountDownLatch(1);
+        CompletableFuture<Integer> exitCode = new CompletableFuture<>();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            if (!exitCode.isDone()) {
+                stop.countDown();
+                int code = exitCode.join();
+                System.out.flush();
+                System.err.flush();
+                Runtime.getRuntime().halt(code); // by default, the JVM's exit code would report the signal
+            }
+        }));
+        int code = 1;
+        try {
+            code = serve(config, log, stop);
+        } finally {
+            exitCode.complete(code);
+        }
+        System.exit(code);
+    }
+
+    /** Runs the node until {@code stop} opens or the node fails, and returns the exit code. */
+    private static int serve(NodeConfig config, Logger log, CountDownLatch stop) throws InterruptedException {
         AtomicReference<String> fatal = new AtomicReference<>();
         WhatnotNode node;
         try {
@@ -105,24 +127,8 @@ public final class NodeMain {
             });
         } catch (IOException e) {
             log.error("the node can't start: {}", e.getMessage());
-            System.exit(1);
-            return;
+            return 1;
         }
-        CountDownLatch stopped = new CountDownLatch(1);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            stop.countDown();
-            try {
-                stopped.await();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-            if (fatal.get() == null) {
-                // A requested stop is not a failure. By default, the JVM's exit code would report the signal.
-                System.out.flush();
-                System.err.flush();
-                Runtime.getRuntime().halt(0);
-            }
-        }));
         log.info(
                 "node {} of cluster {} serves clients at {} and nodes at {}; its data is in {}",
                 config.node(),
@@ -138,11 +144,11 @@ public final class NodeMain {
             log.info("the node is stopping; if it is the leader, it first hands over leadership");
         }
         node.close();
-        log.info("the node has stopped");
-        stopped.countDown();
-        if (why != null) {
-            System.exit(1);
+        if (why == null && fatal.get() != null) {
+            log.error("the node failed while it stopped: {}", fatal.get());
         }
+        log.info("the node has stopped");
+        return fatal.get() == null ? 0 : 1;
     }
 
     /**

@@ -64,7 +64,7 @@ final class BenchCommandTest {
             assertThat(row[row.length - 1]).as("errors").isEqualTo("0");
         });
         assertThat(rows).extracting(row -> row[1]).containsExactly("1", "4");
-        assertThat(ran.out).endsWith("with a --warm-up of at least 8 s.\n");
+        assertThat(ran.out).endsWith("with a longer --warm-up (8 s or more).\n");
         assertThat(run("tree", "/bench").out).as("what is left").doesNotContain(benchmark);
     }
 

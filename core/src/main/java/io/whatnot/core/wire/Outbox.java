@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -122,6 +123,10 @@ public final class Outbox<I, F> {
                     drainOn(eventLoop);
                 }
             });
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the event loop has stopped, so the stream ends", e);
+            close();
+            stream.fail(StreamFailure.CLOSED);
         } catch (Throwable e) { // else the stream would stay open and silent
             fail(e);
         }

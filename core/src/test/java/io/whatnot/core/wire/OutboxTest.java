@@ -211,6 +211,18 @@ final class OutboxTest {
     }
 
     @Test
+    void anEventLoopThatHasStoppedClosesTheStreamAndIsNoInternalError() {
+        ExecutorService stopped = Executors.newSingleThreadExecutor();
+        stopped.shutdown();
+        Outbox<String, List<String>> outbox = outbox(stopped);
+
+        outbox.add("late");
+
+        assertThat(stream.failures).containsExactly(StreamFailure.CLOSED);
+        assertThat(outbox.bytes()).isZero();
+    }
+
+    @Test
     void whenTheStreamIsOverWhatWaitsIsDroppedAndWhatIsAddedToo() {
         Outbox<String, List<String>> outbox = outbox(null);
         stream.ready = false;

@@ -112,7 +112,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     private volatile @Nullable LogStateMachine machine;
     private volatile @Nullable Listener listener;
     private volatile boolean handOverFailed;
-    private boolean closed;
+    private volatile boolean closed;
 
     /**
      * Checks the folder and starts listening. The log does not take part in the cluster yet.
@@ -404,7 +404,9 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
         try {
             running.apply(task);
         } catch (RuntimeException e) {
-            LOG.warn("an entry could not be appended to the log", e);
+            if (!closed) { // JRaft throws while it stops
+                LOG.warn("an entry could not be appended to the log", e);
+            }
             context.failed();
         }
     }
@@ -679,12 +681,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
         peerRpc.shutdown();
         Node running = node;
         if (running != null) {
-            running.shutdown();
-            try {
-                running.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+            stop(running);
             NodeManager.getInstance().removeAddress(self.getEndpoint());
             node = null;
         }
@@ -692,6 +689,23 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
         rpcThreads.shutdownNow();
         snapshotThread.shutdownNow();
         folder.close();
+    }
+
+    /** Stops JRaft. An interrupt does not end the wait, because JRaft may write to the folder until it has stopped. */
+    private static void stop(Node running) {
+        boolean interrupted = Thread.interrupted();
+        running.shutdown();
+        while (true) {
+            try {
+                running.join();
+                break;
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /**

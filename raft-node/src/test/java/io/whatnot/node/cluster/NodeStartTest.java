@@ -242,6 +242,17 @@ final class NodeStartTest {
                 .contains("PasswordHash");
     }
 
+    @Test
+    void aNodeThatIsAskedToStopWhileItStartsExitsWithZero() throws Exception {
+        NodeProcess node = start(data("data"));
+        await().pollInterval(Duration.ofMillis(2))
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> Files.exists(folder.resolve("data")));
+
+        assertThat(node.terminate()).as(node.output()).isZero();
+        assertThat(node.output()).contains("the node has stopped").doesNotContain("ERROR");
+    }
+
     /** PackageTest runs it. */
     @Test
     void theServiceUnitAndThePageForOperatorsStartANodeByTheSameCommand() throws Exception {

@@ -26,8 +26,10 @@ import io.whatnot.node.raft.transport.PeerIds;
 import io.whatnot.node.raft.transport.RaftNodeOptions;
 import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.v1.RaftMessages;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +46,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -174,6 +178,64 @@ final class RaftLogTest {
         assertThat(log.role()).isEqualTo("leader");
         assertThat(log.term()).isEqualTo(told.term);
         assertThat(log.hasRoom()).isTrue();
+    }
+
+    /** Starts a leader whose apply thread waits for {@code mayApply}. JRaft can't finish stopping until then. */
+    private static Told startStuck(RaftLog log) {
+        Told told = start(log);
+        awaitLeading(told);
+        holdBack(List.of(told), log);
+        return told;
+    }
+
+    @Test
+    void closingWaitsForJRaftEvenOnAnInterruptedThread() throws Exception {
+        RaftLog log = open("shop", "n1");
+        Told told = startStuck(log);
+        FutureTask<Boolean> closing = new FutureTask<>(() -> {
+            // A thread of JRaft also waits for the end, with this lock. Take it first, or that thread hides the bug.
+            synchronized (
+                    NodeManager.getInstance()
+                            .getNodesByGroupId(ClusterNames.raftGroup("shop"))
+                            .get(0)) {
+                Thread.currentThread().interrupt();
+                log.close();
+            }
+            return Thread.interrupted();
+        });
+        try {
+            new Thread(closing).start();
+            assertThatThrownBy(() -> closing.get(2, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+        } finally {
+            told.mayApply.complete(true);
+        }
+
+        assertThat(closing.get()).as("the thread is still interrupted").isTrue();
+    }
+
+    @Test
+    void anAppendWhileJRaftStopsFailsWithoutAWarning() throws Exception {
+        RaftLog log = open("shop", "n1");
+        Told told = startStuck(log);
+        Thread closing = new Thread(log::close);
+        PrintStream err = System.err;
+        ByteArrayOutputStream logged = new ByteArrayOutputStream();
+        CountDownLatch failed = new CountDownLatch(1);
+        try {
+            closing.start();
+            await().until(() -> Stream.of(closing.getStackTrace())
+                    .anyMatch(call -> call.getClassName().endsWith(".FSMCallerImpl")
+                            && call.getMethodName().equals("join")));
+            System.setErr(new PrintStream(logged, true, StandardCharsets.UTF_8));
+            log.append(told.term, new byte[1], failed::countDown);
+        } finally {
+            System.setErr(err);
+            told.mayApply.complete(true);
+            closing.join();
+        }
+
+        assertThat(failed.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(logged.toString(StandardCharsets.UTF_8)).doesNotContain("could not be appended");
     }
 
     @Test

@@ -59,7 +59,7 @@ public final class ResultTable {
     public void end() {
         if (unsteady) {
             out.println(
-                    "* The rate may not have been steady yet. Run the benchmark again, with a --warm-up of at least 8 s.");
+                    "* The rate may not have been steady yet. Run the benchmark again, with a longer --warm-up (8 s or more).");
         }
         out.flush();
     }

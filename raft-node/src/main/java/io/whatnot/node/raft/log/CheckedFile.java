@@ -2,6 +2,7 @@ package io.whatnot.node.raft.log;
 
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.SyncFailedException;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -97,6 +98,8 @@ record CheckedFile(Path path, String purpose, String remedy) {
         try (FileOutputStream out = new FileOutputStream(beside.toFile())) {
             out.write(bytes);
             out.getFD().sync();
+        } catch (SyncFailedException e) { // Java does not pass on the reason
+            throw new IOException("the disk did not confirm the write (the system log may say why; see dmesg)", e);
         }
         Files.move(beside, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         sync(path.toAbsolutePath().resolveSibling("."));

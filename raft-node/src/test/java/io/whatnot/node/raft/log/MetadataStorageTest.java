@@ -110,6 +110,15 @@ final class MetadataStorageTest {
     }
 
     @Test
+    void aFailedSyncSaysWhereToFindTheReason() throws IOException {
+        Files.createSymbolicLink(folder.resolve("raft-metadata.new"), Path.of("/dev/null")); // it can't be synced
+
+        assertThat(storage.setTerm(1)).isFalse();
+
+        assertThat(fatal).singleElement().asString().contains("the disk did not confirm the write", "dmesg");
+    }
+
+    @Test
     void aWriteThatFailsIsNotClaimedToBeDoneAndStopsTheNode() throws IOException {
         storage.setTermAndVotedFor(5, SOMEBODY);
         Files.createDirectory(folder.resolve("raft-metadata.new"));
