@@ -100,6 +100,7 @@ public final class NodeMain {
         CompletableFuture<Integer> exitCode = new CompletableFuture<>();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             if (!exitCode.isDone()) {
+                log.info("the node was asked to stop; if it is still starting, it finishes the start first");
                 stop.countDown();
                 int code = exitCode.join();
                 System.out.flush();

@@ -222,6 +222,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
                 lostState,
                 elections,
                 this::serves,
+                () -> closed,
                 List.of(bootstrap, rejoin, digests, levels, members, unsafeRecovery));
         if (gossip != null) {
             server.registerProcessor(gossip.processor());

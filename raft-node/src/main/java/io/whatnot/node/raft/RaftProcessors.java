@@ -37,6 +37,7 @@ final class RaftProcessors {
             LostState lostState,
             Elections elections,
             BooleanSupplier serves,
+            BooleanSupplier stopping,
             List<RpcProcessor<?>> ours) {
         // Do not notify this processor of closed streams. It would restart the numbering of the leader's requests. A
         // late response to an old request would then be matched to a new request, whose own response would be lost.
@@ -46,7 +47,7 @@ final class RaftProcessors {
         server.registerProcessor(new PingRequestProcessor(executor));
         server.registerProcessor(new ReadIndexes(executor, serves));
         server.registerProcessor(new Votes(executor, lostState, elections));
-        server.registerProcessor(new TimeoutsNow(executor, lostState));
+        server.registerProcessor(new TimeoutsNow(executor, () -> lostState.isLost() || lostState.isQuiet(), stopping));
         ours.forEach(server::registerProcessor);
     }
 
@@ -78,24 +79,37 @@ final class RaftProcessors {
         }
     }
 
-    /** Refuses a request to become a candidate while this node's state is lost, or right after a start. */
-    private static final class TimeoutsNow extends TimeoutNowRequestProcessor {
-        private final LostState lostState;
+    /** Refuses a request to become a candidate while this node's state is lost, right after a start, or during a stop. */
+    static final class TimeoutsNow extends TimeoutNowRequestProcessor {
+        private final BooleanSupplier lostOrQuiet;
+        private final BooleanSupplier stopping;
 
-        TimeoutsNow(Executor executor, LostState lostState) {
+        TimeoutsNow(Executor executor, BooleanSupplier lostOrQuiet, BooleanSupplier stopping) {
             super(executor);
-            this.lostState = lostState;
+            this.lostOrQuiet = lostOrQuiet;
+            this.stopping = stopping;
         }
 
         @Override
         public Message processRequest0(RaftServerService service, TimeoutNowRequest request, RpcRequestClosure done) {
-            if (lostState.isLost() || lostState.isQuiet()) {
-                return TimeoutNowResponse.newBuilder()
-                        .setTerm(request.getTerm())
-                        .setSuccess(false)
-                        .build();
+            if (lostOrQuiet.getAsBoolean() || stopping.getAsBoolean()) {
+                return refusal(request);
             }
-            return super.processRequest0(service, request, done);
+            try {
+                return super.processRequest0(service, request, done);
+            } catch (IllegalStateException e) {
+                if (!stopping.getAsBoolean()) {
+                    throw e;
+                }
+                return refusal(request); // the stop began during the election, so JRaft can't ask for votes
+            }
+        }
+
+        private static Message refusal(TimeoutNowRequest request) {
+            return TimeoutNowResponse.newBuilder()
+                    .setTerm(request.getTerm())
+                    .setSuccess(false)
+                    .build();
         }
     }
 

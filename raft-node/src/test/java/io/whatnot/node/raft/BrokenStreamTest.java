@@ -116,6 +116,7 @@ final class BrokenStreamTest {
                 lostState,
                 new Elections(self.toString(), metadata, lostState),
                 () -> true,
+                () -> false,
                 List.of(new NodeLevels("n2", FeatureLevel.NEWEST, new HeapGauge(0), List::of, leader)));
     }
 

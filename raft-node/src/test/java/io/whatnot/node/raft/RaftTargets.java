@@ -234,6 +234,7 @@ public final class RaftTargets {
                         lostState,
                         new Elections(endpoint, metadata, lostState),
                         () -> true,
+                        () -> false,
                         List.of(
                                 new Bootstrap(
                                         endpoint, Founders.fixed(endpoint, voters), metadata, client, scheduler, fatal),

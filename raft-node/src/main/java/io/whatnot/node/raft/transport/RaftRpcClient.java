@@ -27,6 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -249,7 +251,14 @@ public final class RaftRpcClient implements RpcClient {
             if (executor == null || isShort) {
                 callback.complete(result, failure);
             } else {
-                executor.execute(() -> callback.complete(result, failure));
+                try {
+                    executor.execute(() -> callback.complete(result, failure));
+                } catch (RejectedExecutionException e) {
+                    // After JRaft has stopped its threads, it waits for no answer.
+                    if (!(executor instanceof ExecutorService threads && threads.isShutdown())) {
+                        throw e;
+                    }
+                }
             }
         };
     }

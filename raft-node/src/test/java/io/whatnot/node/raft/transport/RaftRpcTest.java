@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.Connection;
+import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
@@ -179,6 +180,30 @@ final class RaftRpcTest {
                 .isInstanceOf(ExecutionException.class)
                 .cause()
                 .isInstanceOf(how);
+    }
+
+    @Test
+    void aCallerWhoseThreadsHaveStoppedDoesNotKeepOtherCallsFromFailing() throws Exception {
+        CountDownLatch received = new CountDownLatch(2);
+        onPing((context, ping) -> received.countDown());
+        ExecutorService stopped = Executors.newSingleThreadExecutor();
+        stopped.shutdown();
+        InvokeCallback gone = new InvokeCallback() {
+            @Override
+            public void complete(Object result, Throwable failure) {}
+
+            @Override
+            public ExecutorService executor() {
+                return stopped;
+            }
+        };
+        client.invokeAsync(peer(), ping(1), new InvokeContext(), gone, PATIENT);
+        CompletableFuture<Object> other = ask(2);
+        received.await();
+
+        server.shutdown();
+
+        assertFails(other, RemotingException.class);
     }
 
     @Test
