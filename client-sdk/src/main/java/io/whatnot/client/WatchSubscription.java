@@ -11,7 +11,12 @@ public interface WatchSubscription extends AutoCloseable {
      */
     CompletableFuture<Revision> started();
 
-    /** The revision up to which the listener has received all events. Use it for {@link WatchRequest#after} to continue later. */
+    /**
+     * The revision up to which the listener has received all events. Use it for {@link WatchRequest#after} to continue later.
+     *
+     * <p>A call of the listener counts when it has returned. So if you close the watch during a call and continue at once, you get
+     * these events again; you never miss any. Until the watch has started, this is the revision of {@code after}, or 0 without one.
+     */
     Revision position();
 
     /** Ends the watch. After this method has returned, the listener gets no new calls; a running call may continue. */

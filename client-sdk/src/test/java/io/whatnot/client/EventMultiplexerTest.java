@@ -187,6 +187,34 @@ final class EventMultiplexerTest {
     }
 
     @Test
+    void thePositionOfAClosedSubscriberIsNotThatOfEventsItDidNotGet() {
+        FakeCluster cluster = new FakeCluster("a:1");
+        FakeNode node = cluster.node("a:1");
+        Steps steps = new Steps();
+        WatchSubscription[] subscription = new WatchSubscription[1];
+        subscription[0] = cluster.client(cluster.options(), Runnable::run, steps)
+                .namespace("shop")
+                .watch("/a")
+                .multiplex()
+                .subscribe(1, WhenFull.DROP_OLDEST, new Subscriber() {
+                    @Override
+                    public void dropped(long events) {
+                        subscription[0].close();
+                    }
+
+                    @Override
+                    public void events(Revision at, List<WatchEvent> events) {}
+                });
+        steps.runAll();
+        node.watches().get(1).state(5, "/a");
+        steps.runAll();
+        node.watches().get(0).events(6, "/a");
+        node.watches().get(0).events(7, "/a");
+        steps.runAll();
+        assertThat(subscription[0].position()).isEqualTo(new Revision(5));
+    }
+
+    @Test
     void aSubscriberThatWantsTheNewestGetsNoOtherAndTheStateIfItFallsTooFarBehind() throws Exception {
         put("a", 0);
         Reader slow = subscribe(3, WhenFull.KEEP_NEWEST, 0);

@@ -19,6 +19,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** A watch sees every revision once, whole and in order, or is told what it did not see, wherever it is served. */
@@ -121,6 +123,19 @@ final class WatchTest {
         assertThat(b.watch().start().getInitialState()).isFalse();
         b.watch().events(8, "/a/1");
         b.watch().events(9, "/a/2");
+        assertThat(seen.lines).containsExactly("8 [/a/1]", "9 [/a/2]");
+    }
+
+    /** The first listener holds up the thread that has received revision 8, as a busy machine may do. */
+    @Test
+    void eventsOfTheNextNodeDoNotOvertakeThoseOfTheLostNode() {
+        ns.watch("/a").after(new Revision(5)).start((at, events) -> {
+            a.cannotBeReached();
+            cluster.clock.passMillis(100);
+            b.watches().get(1).events(9, "/a/2");
+        });
+        start();
+        a.watches().get(0).eventsForAll(8, "/a/1", a.watches().get(1));
         assertThat(seen.lines).containsExactly("8 [/a/1]", "9 [/a/2]");
     }
 
@@ -551,6 +566,49 @@ final class WatchTest {
         steps.runAll();
         assertThat(seen.lines).containsExactly("8 [/a/1]");
         assertThat(watch.position()).isEqualTo(new Revision(8));
+    }
+
+    @Test
+    void aWatchThatAnotherThreadClosesHasThePositionOfItsLastCall() throws Exception {
+        Namespace slow = cluster.client(cluster.options(), Runnable::run, steps).namespace("shop");
+        for (int round = 0; round < 1_000; round++) {
+            AtomicLong last = new AtomicLong(5);
+            WatchSubscription watch = slow.watch("/a").after(new Revision(5)).start((at, all) -> last.set(at.value()));
+            steps.runAll();
+            FakeWatch served = a.watch();
+            LongStream.range(6, 500).forEach(revision -> served.events(revision, "/a"));
+            Thread listener = new Thread(steps::runAll, "test-listener");
+            listener.start();
+            while (last.get() < 10 && listener.isAlive()) {
+                Thread.onSpinWait();
+            }
+            watch.close();
+            listener.join();
+            assertThat(watch.position().value()).as("in round %d", round).isEqualTo(last.get());
+        }
+    }
+
+    @Test
+    void aWatchThatIsClosedBeforeItGetsTheNewStateKeepsItsPosition() {
+        WatchSubscription[] watch = new WatchSubscription[1];
+        watch[0] = ns.watch("/a").after(new Revision(5)).start(new WatchListener() {
+            @Override
+            public void resynced(Revision last, Revision now) {
+                watch[0].close();
+            }
+
+            @Override
+            public void events(Revision at, List<WatchEvent> events) {}
+        });
+        List.of(a, b, c).forEach(node -> node.watch().ended(ErrorCode.COMPACTED));
+        a.watch().state(20, "/a");
+        assertThat(watch[0].position()).isEqualTo(new Revision(5));
+    }
+
+    @Test
+    void aWatchThatNoNodeHasStartedHasThePositionThatItAskedFor() {
+        a.saysNothingOfWatches();
+        assertThat(start().position()).isEqualTo(new Revision(5));
     }
 
     @Test

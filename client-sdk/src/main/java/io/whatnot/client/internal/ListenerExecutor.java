@@ -1,5 +1,6 @@
 package io.whatnot.client.internal;
 
+import io.whatnot.client.internal.ClientLock.DeferredActions;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -30,8 +31,8 @@ public final class ListenerExecutor {
         this.executor = executor;
     }
 
-    /** Runs the calls of one listener, one at a time, in the order in which they came. */
-    public Executor forListener() {
+    /** Returns the queue for one more listener. */
+    public Calls forListener() {
         return new Calls();
     }
 
@@ -55,17 +56,23 @@ public final class ListenerExecutor {
         }
     }
 
-    private final class Calls implements Executor {
+    /** The calls of one listener. They run one at a time, in the order in which they were added. */
+    public final class Calls {
         private final Queue<Runnable> calls = new ConcurrentLinkedQueue<>();
         private final AtomicInteger unfinished = new AtomicInteger();
 
-        @Override
-        public void execute(Runnable call) {
+        private Calls() {}
+
+        /**
+         * Adds a call while the client's lock is held, because the deferred actions of two threads can run in any order.
+         * Only the use of the executor is deferred.
+         */
+        public void add(Runnable call, DeferredActions deferred) {
             calls.add(call);
             if (unfinished.getAndIncrement() == 0) {
                 ready.add(this);
             }
-            startTask();
+            deferred.add(ListenerExecutor.this::startTask);
         }
 
         private void run() {

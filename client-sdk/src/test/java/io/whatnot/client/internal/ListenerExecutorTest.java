@@ -24,6 +24,12 @@ final class ListenerExecutorTest {
 
     private final Deque<Runnable> tasks = new ArrayDeque<>();
 
+    private static Executor listenerOf(ListenerExecutor executor) {
+        ListenerExecutor.Calls calls = executor.forListener();
+        ClientLock lock = new ClientLock();
+        return call -> lock.run(deferred -> calls.add(call, deferred));
+    }
+
     private int runAll() {
         int run = 0;
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
@@ -39,7 +45,7 @@ final class ListenerExecutorTest {
         List<Integer> called = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
             int listener = i;
-            executor.forListener().execute(() -> called.add(listener));
+            listenerOf(executor).execute(() -> called.add(listener));
         }
         assertThat(runAll()).as("and one in case it blocks").isLessThanOrEqualTo(2);
         assertThat(called).isEqualTo(IntStream.range(0, 1_000).boxed().toList());
@@ -72,7 +78,7 @@ final class ListenerExecutorTest {
                             throw new AssertionError(e);
                         }
                     };
-            executor.forListener().execute(call);
+            listenerOf(executor).execute(call);
         }
         assertThat(blocked.await(30, TimeUnit.SECONDS)).isTrue();
         scheduler.close();
@@ -93,7 +99,7 @@ final class ListenerExecutorTest {
         List<Executor> all = new ArrayList<>();
         List<int[]> next = new ArrayList<>();
         for (int i = 0; i < listeners; i++) {
-            all.add(executor.forListener());
+            all.add(listenerOf(executor));
             next.add(new int[1]);
         }
         AtomicBoolean wrong = new AtomicBoolean();
@@ -126,7 +132,7 @@ final class ListenerExecutorTest {
             tasks.add(task);
         });
         List<String> called = new ArrayList<>();
-        Executor listener = executor.forListener();
+        Executor listener = listenerOf(executor);
         listener.execute(() -> called.add("first"));
         refuses.set(false);
         listener.execute(() -> {

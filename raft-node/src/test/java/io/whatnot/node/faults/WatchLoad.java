@@ -23,6 +23,7 @@ final class WatchLoad implements Load {
     private final Client client;
     private final Namespace namespace;
     private final boolean resumes;
+    private final long id;
     private final Mirror mirror;
     private WatchSubscription subscription;
 
@@ -30,7 +31,8 @@ final class WatchLoad implements Load {
         this.client = client;
         this.namespace = namespace;
         this.resumes = resumes;
-        this.mirror = new Mirror(client.history(), client.history().begin("watch"));
+        this.id = client.history().begin("watch");
+        this.mirror = new Mirror(client.history(), id);
         this.subscription =
                 namespace.watch(RegisterLoad.ROOT).recursive().initialState().start(mirror.listener());
     }
@@ -38,13 +40,13 @@ final class WatchLoad implements Load {
     @Override
     public void step(Random random) {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500 + random.nextInt(4_000)));
-        Revision position = subscription.position();
-        if (resumes && position.value() > 0) {
+        if (resumes && subscription.position().value() > 0) {
             subscription.close();
+            // A call may still run. Read the position first: later, it can include a call that the mirror has ignored.
+            long position = subscription.position().value();
             WatchListener next = mirror.listener();
-            // What was being told when it was closed may not be counted in its position.
-            Revision from =
-                    new Revision(Math.max(mirror.seen(), subscription.position().value()));
+            Revision from = new Revision(Math.max(mirror.seen(), position));
+            client.history().note('w', id, "resumed " + from + " at position " + position);
             subscription =
                     namespace.watch(RegisterLoad.ROOT).recursive().after(from).start(next);
         }

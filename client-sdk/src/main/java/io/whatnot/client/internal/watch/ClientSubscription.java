@@ -6,6 +6,7 @@ import io.whatnot.client.WatchSubscription;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.ClientFuture;
 import io.whatnot.client.internal.ClientLock.DeferredActions;
+import io.whatnot.client.internal.ListenerExecutor;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.ReadableDuration;
@@ -35,8 +36,7 @@ final class ClientSubscription implements WatchSubscription {
     private final WatchStream watches;
     private final WatchListener listener;
     private final Executor callbacks;
-    /** Calls the listener. */
-    private final Executor executor;
+    private final ListenerExecutor.Calls calls;
 
     private final CompletableFuture<Revision> started = new CompletableFuture<>();
     private volatile long delivered;
@@ -84,16 +84,17 @@ final class ClientSubscription implements WatchSubscription {
             WatchSpec spec,
             WatchListener listener,
             Executor callbacks,
-            Executor calls) {
+            ListenerExecutor.Calls calls) {
         this.log = log;
         this.watches = watches;
         this.spec = spec;
         this.listener = listener;
         this.callbacks = callbacks;
-        this.executor = calls;
+        this.calls = calls;
         this.wantsState = spec.initialState();
         this.hasStart = spec.after() != null;
         this.cursor = spec.after() == null ? 0 : spec.after().value();
+        this.delivered = cursor;
     }
 
     /**
@@ -135,10 +136,11 @@ final class ClientSubscription implements WatchSubscription {
             cursor = Math.max(cursor, message.getAfter());
             long at = cursor;
             hasStart = true;
-            deferred.add(() -> executor.execute(() -> {
+            Runnable start = () -> {
                 reached(at);
                 started.complete(new Revision(at));
-            }));
+            };
+            calls.add(start, deferred);
         }
     }
 
@@ -167,12 +169,13 @@ final class ClientSubscription implements WatchSubscription {
         wantsState = false;
         hasStart = true;
         cursor = at.value();
-        hand(at, deferred, () -> {
+        hand(deferred, () -> {
             if (resynced) {
                 tell(() -> listener.resynced(before, at));
             }
-            tell(() -> listener.initialState(at, whole));
-            started.complete(at);
+            if (deliver(at, () -> listener.initialState(at, whole))) {
+                started.complete(at);
+            }
         });
     }
 
@@ -200,14 +203,14 @@ final class ClientSubscription implements WatchSubscription {
         }
         cursor = at.value();
         forgetful.clear();
-        hand(at, deferred, () -> tell(() -> listener.events(at, all)));
+        hand(deferred, () -> deliver(at, () -> listener.events(at, all)));
     }
 
     void progress(long revision, DeferredActions deferred) {
         if (taken && !wantsState && revision > cursor) {
             cursor = revision;
             forgetful.clear();
-            deferred.add(() -> executor.execute(() -> reached(revision)));
+            calls.add(() -> reached(revision), deferred);
         }
     }
 
@@ -222,32 +225,41 @@ final class ClientSubscription implements WatchSubscription {
     }
 
     void end(WhatnotException why, DeferredActions deferred) {
-        deferred.add(() -> executor.execute(() -> {
-            if (!closed) { // a lambda does not implement ended(), so this may be the only sign
-                log.warn("the watch of {} in {} has ended: {}", spec.path(), spec.namespace(), why.getMessage());
-            }
-            started.completeExceptionally(why);
-            tell(() -> listener.ended(why));
-            closed = true;
-        }));
+        calls.add(() -> ended(why), deferred);
+    }
+
+    private void ended(WhatnotException why) {
+        if (!closed) { // a lambda does not implement ended(), so this may be the only sign
+            log.warn("the watch of {} in {} has ended: {}", spec.path(), spec.namespace(), why.getMessage());
+        }
+        started.completeExceptionally(why);
+        tell(() -> listener.ended(why));
+        closed = true;
     }
 
     /** Notifies the listener on its executor, then returns credit for the processed bytes. */
-    private void hand(Revision at, DeferredActions deferred, Runnable telling) {
+    private void hand(DeferredActions deferred, Runnable telling) {
         long size = bytes;
         bytes = 0;
         outstanding += size;
-        deferred.add(() -> executor.execute(() -> {
-            if (!closed) { // only delivered events advance the position: another watch may resume from it
-                telling.run();
-                delivered = Math.max(delivered, at.value());
-            }
+        Runnable call = () -> {
+            telling.run();
             dealtWith += size;
             if (dealtWith >= CREDIT_BYTES / 4) { // return credit in batches
                 watches.dealtWith(this, dealtWith);
                 dealtWith = 0;
             }
-        }));
+        };
+        calls.add(call, deferred);
+    }
+
+    /** Advances the position only if the listener was called, because another watch may resume from there. */
+    private boolean deliver(Revision at, Runnable telling) {
+        boolean called = tell(telling);
+        if (called) {
+            delivered = Math.max(delivered, at.value());
+        }
+        return called;
     }
 
     /** Records that all events up to the revision were delivered, and reports progress, unless the watch is closed. */
@@ -258,15 +270,17 @@ final class ClientSubscription implements WatchSubscription {
         }
     }
 
-    private void tell(Runnable telling) {
-        if (closed) { // the previous callback may have closed the watch
-            return;
+    /** Calls the listener, unless the watch is closed. Returns whether it was called. */
+    private boolean tell(Runnable telling) {
+        if (closed) {
+            return false;
         }
         try {
             telling.run();
         } catch (Throwable e) { // no listener failure may stop the watch
             log.error("the listener of a watch of {} in {} failed", spec.path(), spec.namespace(), e);
         }
+        return true;
     }
 
     /** Returns the credit to give now that the listener has processed {@code size} more bytes. */

@@ -287,17 +287,19 @@ final class QueuedSubscription implements WatchSubscription {
         if (!last.equals(Revision.NONE)) {
             call(() -> subscriber.resynced(last, first.at));
         }
-        call(() -> subscriber.initialState(first.at, first.elements));
-        told = first.at;
-        started.complete(first.at);
+        if (call(() -> subscriber.initialState(first.at, first.elements))) {
+            told = first.at;
+            started.complete(first.at);
+        }
     }
 
     private void tell(long missed, Revision at, List<WatchEvent> all) {
         if (missed > 0) {
             call(() -> subscriber.dropped(missed));
         }
-        call(() -> subscriber.events(at, all));
-        told = at;
+        if (call(() -> subscriber.events(at, all))) {
+            told = at;
+        }
     }
 
     private void tell(WhatnotException why) {
@@ -306,15 +308,17 @@ final class QueuedSubscription implements WatchSubscription {
         close();
     }
 
-    private void call(Runnable told) {
+    /** Calls the subscriber, unless the subscription is closed. Returns whether it was called. */
+    private boolean call(Runnable told) {
         if (closed) {
-            return;
+            return false;
         }
         try {
             told.run();
         } catch (Throwable e) { // after any failure, the subscriber still gets later changes
             log.error("a subscriber of an event multiplexer failed", e);
         }
+        return true;
     }
 
     // ---- for users
