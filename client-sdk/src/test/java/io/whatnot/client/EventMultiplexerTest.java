@@ -171,6 +171,24 @@ final class EventMultiplexerTest {
     }
 
     @Test
+    void aLateSubscriberGetsNoStateThatIsOlderThanTheEventsBeforeIt() throws Exception {
+        FakeCluster cluster = new FakeCluster("a:1", "b:2");
+        FakeNode lagging = cluster.node("b:2");
+        EventMultiplexer shared = cluster.client().namespace("shop").watch("/a").multiplex();
+        cluster.node("a:1").watch().events(8, "/a");
+        cluster.node("a:1").cannotBeReached();
+        cluster.clock.passMillis(100);
+
+        WatchSubscription late = shared.subscribe(100, WhenFull.END, new Reader(100));
+        lagging.watch().state(7);
+        assertThat(late.started()).isNotDone();
+
+        cluster.clock.passMillis(100);
+        lagging.watch().state(8);
+        assertThat(late.started()).isCompletedWithValue(new Revision(8));
+    }
+
+    @Test
     void aSlowSubscriberMissesTheOldestEventsAndDelaysNobody() throws Exception {
         Reader slow = subscribe(3, WhenFull.DROP_OLDEST, 0);
         Reader fast = subscribe(100, WhenFull.END, 100);

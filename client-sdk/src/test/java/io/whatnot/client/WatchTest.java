@@ -533,7 +533,29 @@ final class WatchTest {
         assertThat(a.watch().credit()).isGreaterThan(MIB + 400_000);
     }
 
+    @Test
+    void creditThatIsDueWhileTheNextConnectionOpensIsNotLost() {
+        Namespace slow = cluster.client(cluster.options(), Runnable::run, steps).namespace("shop");
+        slow.watch("/a").after(new Revision(5)).start(seen);
+        a.watch().largeEvent(6, "/a", (int) MIB);
+        b.onConnect(steps::runAll);
+        a.cannotBeReached();
+        cluster.clock.passMillis(100);
+        assertThat(b.watch().start().getCredit()).isZero();
+        assertThat(b.watch().credit()).isEqualTo(MIB);
+    }
+
     // ---- closed
+
+    @Test
+    void aWatchThatIsClosedWhileItsNextConnectionOpensDoesNotStayOnTheNode() {
+        WatchSubscription watch = start();
+        ns.watch("/b").after(new Revision(5)).start(new Seen());
+        b.onConnect(watch::close);
+        a.cannotBeReached();
+        cluster.clock.passMillis(100);
+        assertThat(b.watches()).extracting(FakeWatch::isOver).containsExactly(true, false);
+    }
 
     @Test
     void closingStopsItAtTheNodeAndTellsItsListenerNothingMore() {

@@ -18,6 +18,7 @@ import io.whatnot.core.wire.FrameStream;
 import io.whatnot.core.wire.Peer;
 import io.whatnot.core.wire.StreamFailure;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -60,6 +61,12 @@ final class WatchEvents implements FrameStream<V1.WatchReply> {
                 .setHello(V1.Hello.newBuilder().setClient("http"))
                 .addCalls(V1.WatchCall.newBuilder().setWatch(WATCH).setStart(watch.setCredit(CREDIT_BYTES)))
                 .build());
+    }
+
+    /** All frames must be sent on the event loop. There, Netty writes at once, ahead of the writes of other threads. */
+    @Override
+    public Executor eventLoop() {
+        return channel.eventLoop();
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
 import io.whatnot.client.WhatnotException;
+import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.wire.Endpoints;
 import java.io.BufferedReader;
@@ -314,6 +315,32 @@ final class HttpClusterTest {
             namespace.put("/new", Value.of("2"));
 
             assertThat(next(line::next, "\"path\":\"/new\"")).contains("CHANGE_ADDED");
+        }
+    }
+
+    @Test
+    void aWatchGetsManyEventsInOrder() throws Exception {
+        Namespace namespace = manager.namespace("burst");
+        Revision first = namespace.put("/k", Value.of("first")).revision();
+        List<Long> written = new ArrayList<>();
+        for (int i = 0; i < 300; i++) {
+            written.add(
+                    namespace.put("/k", Value.of("x".repeat(1_000))).revision().value());
+        }
+        Pattern revision = Pattern.compile("\"revision\":\"?(\\d+)");
+        HttpRequest watch = HttpRequest.newBuilder(
+                        uri(0, "/api/v1/watch?namespace=burst&recursive=true&after=" + first))
+                .build();
+        for (int round = 0; round < 20; round++) {
+            try (Stream<String> lines = HTTP.send(watch, BodyHandlers.ofLines()).body()) {
+                List<Long> seen = lines.filter(line -> line.contains("\"events\""))
+                        .limit(written.size())
+                        .map(line ->
+                                revision.matcher(line).results().findFirst().orElseThrow())
+                        .map(found -> Long.parseLong(found.group(1)))
+                        .toList();
+                assertThat(seen).as("in round %d", round).isEqualTo(written);
+            }
         }
     }
 

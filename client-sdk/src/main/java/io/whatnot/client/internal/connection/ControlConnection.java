@@ -84,7 +84,7 @@ public final class ControlConnection implements FrameListener<V1.ControlReply> {
 
     @Override
     public void ready() {
-        sender.ready();
+        sender.flush();
     }
 
     @Override

@@ -24,7 +24,7 @@ final class MultiplexedWatch implements EventMultiplexer {
     private final List<QueuedSubscription> subscriptions = new CopyOnWriteArrayList<>();
     private final WatchSubscription watch;
 
-    /** The revision after which the watch delivers all events; null until a node has accepted the watch. */
+    /** A subscriber that joins now gets all events after this revision. Null until a node has accepted the watch. */
     private volatile @Nullable Revision since;
 
     private volatile @Nullable WhatnotException end;
@@ -49,6 +49,7 @@ final class MultiplexedWatch implements EventMultiplexer {
     private final class Distributor implements WatchListener {
         @Override
         public void events(Revision at, List<WatchEvent> events) {
+            since = at; // first, so that a subscriber who comes too late for these events sees it
             subscriptions.forEach(subscription -> subscription.offer(at, events));
         }
 

@@ -135,7 +135,7 @@ final class QueuedSubscription implements WatchSubscription {
     /**
      * Everything up to a revision was offered.
      *
-     * @param since the revision after which the shared watch began
+     * @param since the oldest revision that a state may have: all later events will be offered
      */
     void progress(Revision since, Revision upTo) {
         boolean read;

@@ -1,12 +1,12 @@
 package io.whatnot.client.internal.watch;
 
+import io.whatnot.client.internal.ClientLock.DeferredActions;
 import io.whatnot.client.internal.connection.ConnectionSender;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.core.wire.Wire;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /** One watch stream to one node. The client's lock protects its fields, but not the stream itself. */
@@ -39,8 +39,10 @@ final class WatchConnection implements FrameListener<V1.WatchReply> {
         }
     }
 
-    void send(V1.WatchCall call) {
-        sender.send(List.of(call));
+    /** Queues the call under the client's lock, so that no credit or stop can overtake the start of its watch. */
+    void send(V1.WatchCall call, DeferredActions deferred) {
+        sender.queue(call);
+        deferred.add(sender::flush);
     }
 
     void close() {
@@ -54,7 +56,7 @@ final class WatchConnection implements FrameListener<V1.WatchReply> {
 
     @Override
     public void ready() {
-        sender.ready();
+        sender.flush();
     }
 
     @Override

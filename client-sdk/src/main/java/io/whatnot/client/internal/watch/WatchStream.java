@@ -147,7 +147,7 @@ public final class WatchStream {
                     .setWatch(subscription.id)
                     .setCredit(bytes)
                     .build();
-            deferred.add(() -> connection.send(call));
+            connection.send(call, deferred);
         }
     }
 
@@ -178,8 +178,7 @@ public final class WatchStream {
                 .setWatch(subscription.id)
                 .setStart(subscription.startMessage(newestSeen.getAsLong()))
                 .build();
-        WatchConnection to = connection;
-        deferred.add(() -> to.send(start));
+        connection.send(start, deferred);
     }
 
     /** Returns a node that may still have the events that the subscription needs. Prefers nodes that do not lag. */
@@ -213,7 +212,7 @@ public final class WatchStream {
                     .setWatch(subscription.id)
                     .setStop(V1.StopWatch.getDefaultInstance())
                     .build();
-            deferred.add(() -> connection.send(stop));
+            connection.send(stop, deferred);
         }
     }
 
