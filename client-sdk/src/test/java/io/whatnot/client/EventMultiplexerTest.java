@@ -189,6 +189,28 @@ final class EventMultiplexerTest {
     }
 
     @Test
+    void aSubscriberStillGetsItsStateIfThatTakesLongerThanTheTimeOut() throws Exception {
+        FakeCluster cluster = new FakeCluster("a:1");
+        FakeNode node = cluster.node("a:1");
+        EventMultiplexer shared = cluster.client().namespace("shop").watch("/a").multiplex();
+        Reader reader = new Reader(100);
+        WatchSubscription patient = shared.subscribe(100, WhenFull.END, reader);
+        WatchSubscription impatient = shared.subscribe(100, WhenFull.END, new Reader(100));
+        for (int i = 0; i < 60; i++) {
+            node.progress(0);
+            cluster.clock.passMillis(500);
+        }
+        assertThat(patient.started()).isCompletedExceptionally();
+        assertThat(node.watches().get(1).isOver()).isFalse();
+
+        node.watches().get(1).state(0);
+        impatient.close();
+
+        reader.assertTold("state");
+        assertThat(node.watches()).extracting(FakeWatch::isOver).containsExactly(false, true, true);
+    }
+
+    @Test
     void aSlowSubscriberMissesTheOldestEventsAndDelaysNobody() throws Exception {
         Reader slow = subscribe(3, WhenFull.DROP_OLDEST, 0);
         Reader fast = subscribe(100, WhenFull.END, 100);

@@ -188,6 +188,12 @@ final class MemoryLossAtRandomTest {
         void conclude() {
             cluster.nodes().forEach(FakeNode::asUsual);
             pass(3_000);
+            assertThat(cluster.leases())
+                    .as("leases in the cluster, which their clients must know")
+                    .isSubsetOf(actors.stream()
+                            .flatMap(actor -> actor.leases.stream())
+                            .map(LeaseContext::id)
+                            .toList());
             for (Actor actor : actors) {
                 assertThat(actor.asked).allMatch(CompletableFuture::isDone);
                 Simulated.closeAsync(actor.client);

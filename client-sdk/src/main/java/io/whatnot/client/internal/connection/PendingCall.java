@@ -59,7 +59,7 @@ public final class PendingCall implements Comparable<PendingCall> {
     /** After this time, the call fails if it is rate limited. */
     public long limitedDeadlineNanos = NO_DEADLINE;
     /** Whether the call is bound to its session, and must not be resent in another. */
-    public boolean bound;
+    public final boolean bound;
 
     /** How many calls of this client were made before it; set when it is submitted. */
     long order;

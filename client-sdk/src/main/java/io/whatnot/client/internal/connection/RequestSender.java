@@ -147,6 +147,15 @@ public final class RequestSender {
         }
     }
 
+    /** Ends a call whose answer is no longer needed. It is not sent again, and its session no longer waits for it. */
+    public void abandon(PendingCall call) {
+        drop(call);
+        call.span.end("");
+        if (call.session != null) {
+            call.session.unanswered.remove(call.sequence);
+        }
+    }
+
     /** Returns the pending calls of a session. */
     public List<PendingCall> callsOf(ClientSession session) {
         return calls.stream().filter(call -> call.session == session).toList();

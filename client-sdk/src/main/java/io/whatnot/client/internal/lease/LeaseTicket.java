@@ -132,8 +132,7 @@ public final class LeaseTicket implements Handler {
             return; // The node may lag. Keep a repeated request, because the leader's answer can be the grant.
         }
         if (call != null) {
-            keeper.sender().drop(call);
-            session().unanswered.remove(sequence);
+            keeper.sender().abandon(call);
             call = null;
         }
         heard(result, deferred);
@@ -244,34 +243,38 @@ public final class LeaseTicket implements Handler {
         }
         end();
         PendingCall asked = call;
-        if (!queued && asked != null && RequestSender.outcome(asked) == Outcome.NOT_APPLIED) {
-            keeper.sender().drop(asked);
-            in.unanswered.remove(sequence);
-            return;
-        }
         if (asked != null) {
-            asked.bound = true;
+            boolean mayBeApplied = queued || RequestSender.outcome(asked) != Outcome.NOT_APPLIED;
+            keeper.sender().abandon(asked); // a retry would be granted if the cluster lost its memory of the cancel
+            if (!mayBeApplied) {
+                return;
+            }
         }
         in.withdrawing(owner, sequence);
-        keeper.sendIn(
-                in,
-                owner,
-                new LeaseCommand.Cancel(sequence),
-                PendingCall.NO_DEADLINE,
-                new Withdrawal(in, owner, sequence),
-                deferred);
+        sendCancel(deferred);
     }
 
-    /** Handles a cancel command, which is retried in the background until it is answered or the session ends. */
-    private record Withdrawal(ClientSession session, String owner, long sequence) implements Handler {
+    private void sendCancel(DeferredActions deferred) {
+        if (!session().over) {
+            LeaseCommand.Cancel cancel = new LeaseCommand.Cancel(sequence);
+            keeper.sendIn(session(), owner, cancel, PendingCall.NO_DEADLINE, new Withdrawal(), deferred);
+        }
+    }
+
+    /** Handles a cancel command, which is retried in the background until it is accepted or the session ends. */
+    private final class Withdrawal implements Handler {
         @Override
         public void answered(Answered answer, DeferredActions deferred) {
-            session.withdrawn(owner, sequence);
+            session().withdrawn(owner, sequence);
+            // A full session refuses to cancel a request that has not arrived, but the request may still arrive.
+            if (answer.result() instanceof Refused refused && refused.code() == ErrorCode.RESOURCE_EXHAUSTED) {
+                keeper.scheduler().schedule(CHECK_MILLIS, () -> keeper.lock().run(LeaseTicket.this::sendCancel));
+            }
         }
 
         @Override
         public void failed(WhatnotException why, DeferredActions deferred) {
-            session.withdrawn(owner, sequence);
+            session().withdrawn(owner, sequence);
         }
     }
 

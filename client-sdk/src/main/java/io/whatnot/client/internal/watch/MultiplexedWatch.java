@@ -98,7 +98,7 @@ final class MultiplexedWatch implements EventMultiplexer {
         if (why != null) {
             added.end(why);
         } else if (from != null) {
-            added.progress(from, from);
+            added.progress(from, Revision.NONE); // the events of `from` may not have been offered yet
         } else {
             watch.started().whenComplete((at, failure) -> added.startFailed(failure));
         }

@@ -56,6 +56,8 @@ final class QueuedSubscription implements WatchSubscription {
 
     private volatile Revision told = Revision.NONE;
     private volatile boolean closed;
+    /** Completes when the latest read of the state ends: with true if a state has arrived. */
+    private volatile CompletableFuture<Boolean> reading = CompletableFuture.completedFuture(false);
 
     /**
      * Creates a subscription that starts with the current state.
@@ -170,24 +172,40 @@ final class QueuedSubscription implements WatchSubscription {
     // ---- the state
 
     private void readState() {
-        WatchSubscription reading = withState.start(new WatchListener() {
+        CompletableFuture<Boolean> read = new CompletableFuture<>();
+        reading = read;
+        if (closed) {
+            return;
+        }
+        WatchSubscription watch = withState.start(new WatchListener() {
             @Override
             public void initialState(Revision at, List<ElementView> elements) {
                 wasRead(new State(at, elements));
+                read.complete(true);
             }
 
             @Override
             public void events(Revision at, List<WatchEvent> events) {
                 // the shared watch delivers the events
             }
+
+            @Override
+            public void ended(WhatnotException why) {
+                startFailed(why);
+                read.complete(false);
+            }
         });
-        reading.started().whenComplete((at, failure) -> {
-            reading.close();
-            startFailed(failure);
+        watch.started().whenComplete((at, failure) -> {
+            if (!read.isDone()) { // after a time-out, the watch keeps trying
+                startFailed(failure);
+            }
+        });
+        read.thenAccept(arrived -> {
+            watch.close();
             lock.lock();
             try {
-                // After a failure, the shared watch's next progress call retries, once a node is reachable.
-                readsState = wantsState && failure == null && !closed;
+                // After a refusal, the shared watch's next progress call retries.
+                readsState = wantsState && arrived && !closed;
                 if (readsState) {
                     later.execute(this::readState);
                 }
@@ -336,6 +354,7 @@ final class QueuedSubscription implements WatchSubscription {
     @Override
     public void close() {
         closed = true;
+        reading.complete(false);
         onClose.accept(this);
         started.completeExceptionally(
                 new WhatnotException(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, "the subscription was closed"));
