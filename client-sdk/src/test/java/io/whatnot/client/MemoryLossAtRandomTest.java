@@ -187,6 +187,7 @@ final class MemoryLossAtRandomTest {
 
         void conclude() {
             cluster.nodes().forEach(FakeNode::asUsual);
+            cluster.nodes().forEach(FakeNode::breakLines); // a real connection loses a request only when it breaks
             pass(3_000);
             assertThat(cluster.leases())
                     .as("leases in the cluster, which their clients must know")
