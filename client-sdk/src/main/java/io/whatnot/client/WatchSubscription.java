@@ -14,8 +14,8 @@ public interface WatchSubscription extends AutoCloseable {
     /**
      * The revision up to which the listener has received all events. Use it for {@link WatchRequest#after} to continue later.
      *
-     * <p>A call of the listener counts when it has returned. So if you close the watch during a call and continue at once, you get
-     * these events again; you never miss any. Until the watch has started, this is the revision of {@code after}, or 0 without one.
+     * <p>The position moves when the listener returns. So if you close the watch while the listener runs, a new watch from this
+     * position may get the same events again. Until the watch has started, the position is the revision of {@code after}, or else 0.
      */
     Revision position();
 

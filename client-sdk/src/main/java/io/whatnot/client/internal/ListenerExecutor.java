@@ -64,8 +64,8 @@ public final class ListenerExecutor {
         private Calls() {}
 
         /**
-         * Adds a call while the client's lock is held, because the deferred actions of two threads can run in any order.
-         * Only the use of the executor is deferred.
+         * Adds a call. Requires the client's lock, which keeps the calls in order. Do not add calls from deferred
+         * actions: those of two threads can run in any order.
          */
         public void add(Runnable call, DeferredActions deferred) {
             calls.add(call);

@@ -63,7 +63,7 @@ final class WatchEvents implements FrameStream<V1.WatchReply> {
                 .build());
     }
 
-    /** All frames must be sent on the event loop. There, Netty writes at once, ahead of the writes of other threads. */
+    /** Only the event loop may send frames. Netty queues the writes of other threads, which would change the order. */
     @Override
     public Executor eventLoop() {
         return channel.eventLoop();

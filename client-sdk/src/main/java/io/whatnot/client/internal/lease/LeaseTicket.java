@@ -244,7 +244,7 @@ public final class LeaseTicket implements Handler {
         end();
         PendingCall asked = call;
         if (asked != null) {
-            boolean mayBeApplied = queued || RequestSender.outcome(asked) != Outcome.NOT_APPLIED;
+            boolean mayBeApplied = queued || RequestSender.outcome(asked) == Outcome.UNKNOWN;
             keeper.sender().abandon(asked); // a retry would be granted if the cluster lost its memory of the cancel
             if (!mayBeApplied) {
                 return;

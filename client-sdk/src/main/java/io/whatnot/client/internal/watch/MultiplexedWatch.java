@@ -49,7 +49,7 @@ final class MultiplexedWatch implements EventMultiplexer {
     private final class Distributor implements WatchListener {
         @Override
         public void events(Revision at, List<WatchEvent> events) {
-            since = at; // first, so that a subscriber who comes too late for these events sees it
+            since = at; // set first: a subscriber that joins during the next line needs a state with these events
             subscriptions.forEach(subscription -> subscription.offer(at, events));
         }
 
