@@ -1,0 +1,33 @@
+# shellcheck shell=bash
+# The releases that today's code must stay compatible with. Source this file after common.sh.
+: "${root:?source common.sh first}"
+
+# The commits of all releases, oldest first.
+releases=(a6569e89 0aa40749)
+# shellcheck disable=SC2034 # for the scripts that source this file
+latest_release=${releases[${#releases[@]} - 1]}
+
+# built_release COMMIT: prints the folder of a built checkout of that release. The first call builds it from the history of this repository.
+built_release() {
+  local folder=${WHATNOT_RELEASES_DIR:-$root/target/releases}/$1
+  [ -f "$folder/built" ] || alone build_release "$1" "$folder" >&2 || return
+  echo "$folder"
+}
+
+build_release() {
+  local commit=$1 folder=$2
+  [ ! -f "$folder/built" ] || return 0 # another process has built it while we waited
+  git -C "$root" cat-file -e "$commit^{commit}" 2>/dev/null ||
+    die "The release $commit is not in the history of $root. Use a full clone, or run: git fetch --unshallow"
+  echo "Building the release $commit in $folder. This happens only once ..."
+  rm -rf "$folder"
+  mkdir -p "$folder"
+  # Its tests take as long to compile as its programs, and nothing here runs them.
+  git -C "$root" archive "$commit" -- . ':(glob,exclude)**/src/test/**' | tar -x -C "$folder"
+  if ! (cd "$folder" && ./mvnw -B -ntp -DskipTests -Dspotless.check.skip -Denforcer.skip -Dmaven.source.skip -Dassembly.skipAssembly \
+    -Dcyclonedx.skip package) >"$folder.log" 2>&1; then
+    tail -n 40 "$folder.log"
+    die "The release $commit could not be built; the whole log is $folder.log"
+  fi
+  touch "$folder/built"
+}
