@@ -72,6 +72,8 @@
     <test.output.redirected>true</test.output.redirected>
     <test.jvm.args></test.jvm.args>
     <test.collector></test.collector>
+    <!-- JUnit tags. scripts/thorough and scripts/compatibility run these tests. -->
+    <tests.excluded>thorough,releases</tests.excluded>
   </properties>
 
   <dependencyManagement>
@@ -177,6 +179,7 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>-XX:-OmitStackTraceInFastThrow ${test.collector} ${test.jvm.args}</argLine>
+            <excludedGroups>${tests.excluded}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>${test.output.redirected}</redirectTestOutputToFile>
           </configuration>
