@@ -15,12 +15,13 @@ export default {
       { text: 'Use it', items: [
         page('Java guide', '/java'), page('Inside your application', '/embedded'), page('Coming from Curator or Redisson', '/coming-from'), page('Errors', '/errors'), page('Other languages', '/protocol') ] },
       { text: 'Run it', items: [
-        page('Operations', '/operations'), page('Monitoring', '/monitoring'), page('Security', '/security'), page('Performance', '/performance') ] },
+        page('Operations', '/operations'), page('Command line', '/cli'), page('Monitoring', '/monitoring'), page('Security', '/security'), page('Limits', '/limits'),
+        page('Performance', '/performance'), page('Compatibility', '/compatibility'), page('Changelog', '/CHANGELOG') ] },
       { text: 'Understand it', items: [
-        page('Guarantees', '/guarantees'), page('Semantics', '/semantics'), page('Architecture', '/architecture'), page('Nodes that forget', '/amnesia'),
+        page('Guarantees', '/guarantees'), page('Semantics', '/semantics'), page('Architecture', '/architecture'), page('Lost state', '/amnesia'),
         page('Glossary', '/glossary') ] },
       { text: 'Work on it', items: [
-        page('Tests', '/testing'), page('Track record', '/track-record'), page('Decisions', '/decisions') ] },
+        page('Contributing', '/contributing'), page('Tests', '/testing'), page('Decisions', '/decisions') ] },
     ],
   },
 };

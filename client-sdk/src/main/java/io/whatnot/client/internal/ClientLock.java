@@ -9,8 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The lock that protects all state of one client. A change under the lock may have to send something or notify somebody. Such actions are
- * deferred: they run in order once the lock is released. So nothing that may block or call back runs while the lock
- * is held.
+ * deferred until the lock is released. So nothing that may block or call back runs while the lock is held.
+ *
+ * <p>The actions of one change run in order, on its thread. The actions of two threads have no order: those of a later
+ * change can run first.
  */
 public final class ClientLock {
     private final ReentrantLock lock = new ReentrantLock();

@@ -9,7 +9,7 @@ import java.util.Set;
  * level.
  *
  * <p>Add a level when you change the effect of applying an entry, or add a command, field or value to the log. See
- * docs/adr/0011-feature-levels.md for the steps.
+ * docs/contributing.md for the steps.
  */
 public final class FeatureLevel {
     /** The level of a cluster whose level was never raised. */

@@ -20,7 +20,7 @@ import io.whatnot.core.model.Target;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Bugs that were found once, each as a small example; docs/track-record.md tells how they were found. */
+/** Corner cases of the state machine that are easy to get wrong, each as a small example. */
 class TrackRecordTest {
     private static final Target A = Target.element("/a");
 

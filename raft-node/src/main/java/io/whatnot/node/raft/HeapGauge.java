@@ -20,7 +20,7 @@ final class HeapGauge {
     /** At this usage the heap counts as full, and values are refused. */
     private static final int FULL_PERCENT = 80;
 
-    /** The leader asks for each request. To measure each time took 8 % of its processor time. */
+    /** The leader asks for each request, and a measurement is expensive. So requests share one for this long. */
     private static final long READING_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);

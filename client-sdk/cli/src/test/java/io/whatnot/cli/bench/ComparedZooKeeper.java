@@ -24,7 +24,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.FourLetterWordMain;
 
 /**
- * ZooKeeper with its defaults, so it syncs its log to disk. It has one client at each node; that of worker 0 is at a follower, like most clients of ZooKeeper.
+ * ZooKeeper with its defaults, so it syncs its log to its folder, which scripts/compare puts in memory. It has one client at each node; that of worker 0 is at a follower, like most clients of ZooKeeper.
  * A lock is one ephemeral node, which is the fastest way
  * without contention; with contention, each release wakes all waiters. Each watcher has its own session. The servers end with this process.
  */

@@ -51,14 +51,4 @@ class MutantsTest {
         assertThat(mutants).hasSizeGreaterThanOrEqualTo(20);
         assertThat(mutants).extracting(Mutant::invariant).containsAll(INVARIANTS);
     }
-
-    @Test
-    void thePageAboutTestingNamesEachMutantAndWhatFindsIt() throws IOException {
-        List<String> lines = Files.readAllLines(root.resolve("docs/testing.md"));
-        for (Mutant mutant : mutants) {
-            String row = "| " + mutant.invariant() + " | " + mutant.bug() + " | `"
-                    + mutant.finder().shortName() + "` |";
-            assertThat(lines).as(mutant.name()).anyMatch(line -> line.startsWith(row));
-        }
-    }
 }

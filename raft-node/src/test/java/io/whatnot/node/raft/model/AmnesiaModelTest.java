@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * What a node that lost its memory may do: every state within bounds, and what goes wrong where a rule is left out. Further with
  * {@code -Damnesia.terms=4 -Damnesia.entries=3 -Damnesia.crashes=3} (and {@code -Damnesia.states=}, where memory ends), and at
- * random with {@code -Damnesia.walks=} and {@code -Dseed=}. What it has found is in docs/amnesia.md.
+ * random with {@code -Damnesia.walks=} and {@code -Dseed=}. docs/amnesia.md has the rules.
  */
 class AmnesiaModelTest {
     private static final long STATES = Long.getLong("amnesia.states", 20_000_000);
@@ -112,7 +112,7 @@ class AmnesiaModelTest {
         assertThat(result.steps()).as(result.print()).isEqualTo(steps);
     }
 
-    /** Rules that section 12 has and that nothing was found to depend on; larger bounds are in docs/amnesia.md. */
+    /** Rules that the implementation follows, although no guarantee of the model depends on them. */
     @ParameterizedTest
     @EnumSource(
             value = Rule.class,
