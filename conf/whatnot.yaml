@@ -10,6 +10,8 @@
 # You can also set each value by an environment variable or a flag, which are listed with the setting. A flag overrides the
 # environment, and the environment overrides the file.
 #
+# The limits of the whole cluster, such as the size of a value, are not in this file; see docs/limits.md.
+#
 # Sizes can have the unit KiB, MiB or GiB, and times ms, s or min: 64 MiB, 2 s.
 
 # The name of the cluster. A node refuses clients and nodes of other clusters, so a wrong address does no harm.
@@ -86,7 +88,7 @@ tls:
 access:
   # The first administrators, separated by commas. This setting enables access control: unknown users have no access. The cluster uses the
   # list only once, when access control begins. Afterwards, change users with the commands whatnot user, role and grant. The setting must be
-  # the same on all nodes. The name of a user is the common name (CN) of his certificate, or the subject of his token.
+  # the same on all nodes. The name of a user is the common name (CN) of a certificate, or the subject of a token.
   # Default: empty      Variable: WHATNOT_ACCESS_ADMINISTRATORS      Flag: --access.administrators=
   administrators: ""
 

@@ -3,10 +3,10 @@ package io.whatnot.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Value;
 import java.io.IOException;
@@ -38,8 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class DocumentedCommandsTest {
     private static final Path ROOT = Path.of("..", "..");
     private static final Pattern IN_BACKTICKS =
-            Pattern.compile("`((?:whatnot|scripts/\\w+|\\./mvnw|docker|member|admin)(?:\\s[^`]*)?)`");
-    private static final Pattern ON_A_LINE = Pattern.compile("(?m)^ *((?:scripts/\\w+|\\./mvnw|docker) .*)$");
+            Pattern.compile("`((?:whatnot|scripts/[\\w-]+|\\./mvnw|docker|member|admin)(?:\\s[^`]*)?)`");
+    private static final Pattern ON_A_LINE = Pattern.compile("(?m)^ *((?:scripts/[\\w-]+|\\./mvnw|docker) .*)$");
 
     /** Programs that this test doesn't run, and why. A new one has to be run here or named here. */
     private static final Map<String, String> NOT_RUN = Map.ofEntries(
@@ -47,17 +47,22 @@ final class DocumentedCommandsTest {
             Map.entry("docker", "needs a container engine; the build checks the image where there is one"),
             Map.entry("scripts/catch-up", "runs for minutes"),
             Map.entry("scripts/certs", "is whatnot certs, which AccessCommandsTest runs"),
+            Map.entry("scripts/check-api", "builds the jars of a release; CI runs it"),
             Map.entry("scripts/cluster", "ClusterScriptTest runs each of its commands"),
             Map.entry("scripts/compare", "runs for minutes"),
+            Map.entry("scripts/compatibility", "builds the releases, and runs for minutes; CI runs it"),
             Map.entry("scripts/demo", "builds the project, and starts a cluster of its own"),
             Map.entry("scripts/faults", "runs for minutes"),
             Map.entry("scripts/fuzz", "runs for minutes"),
+            Map.entry("scripts/javadoc", "runs Maven"),
+            Map.entry("scripts/lint", "downloads its linters; CI runs it"),
             Map.entry("scripts/microbench", "runs for minutes"),
             Map.entry("scripts/mutants", "runs for minutes; CI runs it"),
             Map.entry("scripts/quickstart", "CI runs it"),
             Map.entry("scripts/simulate", "runs for minutes; CI runs it"),
             Map.entry("scripts/site", "downloads a generator, and makes the site of docs/"),
             Map.entry("scripts/soak", "runs for half an hour"),
+            Map.entry("scripts/thorough", "runs all tests at full size"),
             Map.entry("source", "is for an interactive shell; CommandsTest has what it reads"));
 
     /** Commands of {@code whatnot} that are parsed and not carried out, and why. */
@@ -77,16 +82,22 @@ final class DocumentedCommandsTest {
     @SuppressWarnings("NullAway.Init")
     private NamespaceManager whatnot;
 
+    /** A client whose session a command may end. */
+    @SuppressWarnings("NullAway.Init")
+    private NamespaceManager other;
+
     @BeforeEach
     void start() throws Exception {
         cluster = new SmallCluster(folder.resolve("cluster"), 1);
         whatnot = NamespaceManager.connect(cluster.endpoints());
+        other = NamespaceManager.connect(cluster.endpoints());
         await().atMost(Duration.ofSeconds(60))
                 .until(() -> whatnot.nodes().get(0).level() == FeatureLevel.NEWEST);
     }
 
     @AfterEach
     void stop() {
+        other.close();
         whatnot.close();
         cluster.close();
     }
@@ -96,17 +107,16 @@ final class DocumentedCommandsTest {
         Namespace namespace = whatnot.namespace("default");
         namespace.put("/documented", Value.of("x"));
         namespace.pool("/documented").create(1);
-        String session;
-        try (LeaseContext lease = namespace.lease("/other").acquire()) {
-            session = Long.toString(lease.id().session());
-        }
+        whatnot.namespace("dropped").put("/documented", Value.of("x"));
+        LeaseId revoked = namespace.lease("/revoked").acquire().id();
+        long ended = other.namespace("default").lease("/ended").acquire().id().session();
         List<String> failed = new ArrayList<>();
         int ran = 0;
         for (String command : shown()) {
             String program = command.split(" ", 2)[0];
             if (program.matches("whatnot|scripts/whatnot|member|admin")) {
                 String arguments = program.endsWith("whatnot") ? command.substring(program.length()) : command;
-                Ran result = run(completed(arguments.strip(), session));
+                Ran result = run(completed(arguments.strip(), revoked, ended));
                 ran++;
                 if (result.code != 0) {
                     failed.add(command + "\n" + result);
@@ -151,7 +161,7 @@ final class DocumentedCommandsTest {
     }
 
     /** The arguments with something in the place of each word in capitals. */
-    private List<String> completed(String shown, String session) {
+    private List<String> completed(String shown, LeaseId revoked, long ended) {
         String arguments = shown.replaceAll(" [<>] file$", " --file " + folder.resolve("file"))
                 .replaceAll(" *&$", "")
                 .replaceAll("[\\[\\]]", "")
@@ -160,14 +170,20 @@ final class DocumentedCommandsTest {
                 .replace("--warm-up S", "--warm-up 0.1")
                 .replace("--clients N", "--clients 2")
                 .replace("level N", "level " + FeatureLevel.NEWEST)
-                .replace("-n NAMESPACE", "-n default")
-                .replace("session ID", "session " + session)
+                .replace("drop NAMESPACE", "drop dropped")
+                .replace("NAMESPACE", "default")
+                .replace("NAME=VALUE", "waitersMax=5000")
+                .replace("SESSION.NUMBER", revoked.session() + "." + revoked.sequence())
+                .replace("end-session SESSION", "end-session " + ended)
+                .replace("session ID", "session " + revoked.session())
                 .replace("PATH", "/documented")
                 .replace("COMMAND", "true");
         List<String> words = new ArrayList<>(arguments.isEmpty() ? List.of() : List.of(arguments.split(" +")));
         boolean named = words.stream().allMatch(word -> word.matches("[a-z-]+")); // such as: whatnot lock
         if (named || ONLY_PARSED.containsKey(words.get(0))) {
             words.add("--help");
+        } else if (words.get(0).matches("export|import") && !words.contains("--file")) {
+            words.addAll(List.of("--file", folder.resolve("file").toString())); // the test has no standard input
         }
         return words;
     }

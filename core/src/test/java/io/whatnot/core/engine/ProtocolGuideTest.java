@@ -11,12 +11,13 @@ import io.whatnot.core.wire.FrameListener;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What docs/protocol.md shows is what nodes do, and what CI runs. With -Dprotocol.rewrite the page is written anew. */
 final class ProtocolGuideTest {
     private static final Path GUIDE = Path.of("..", "docs", "protocol.md");
-    private static final Path CLIENT = Path.of("..", "client-sdk", "samples", "javascript", "small.js");
+    private static final String SAMPLES = "../client-sdk/samples/javascript/";
 
     private final StringBuilder transcript = new StringBuilder();
 
@@ -26,8 +27,11 @@ final class ProtocolGuideTest {
     }
 
     @Test
-    void theGuideShowsTheClientThatCiRuns() throws IOException {
-        assertShown("```js\n", Files.readString(CLIENT));
+    void theGuideLinksTheClientsThatCiRunsAndShowsNoOther() throws IOException {
+        for (String client : List.of("small.js", "whatnot.js")) {
+            assertThat(GUIDE).content().contains("(" + SAMPLES + client + ")").doesNotContain("```js");
+            assertThat(Path.of(SAMPLES, "check.js")).content().contains("require('./" + client + "')");
+        }
     }
 
     private static void assertShown(String fence, String text) throws IOException {
