@@ -150,8 +150,9 @@ public enum ErrorCode {
     INTERNAL(
             31,
             Retry.NEVER,
-            "The request failed because of a bug, and all nodes rolled it back; the error has an id.",
-            "Search the logs of the nodes for the id, and report the bug.");
+            "Because of a bug, the nodes rolled the command back, or the SDK could not read its answer.",
+            "Check the outcome: with UNKNOWN, the request may have taken effect. Report the bug;"
+                    + " if the error has an id, search the logs of the nodes for it.");
 
     private enum Retry {
         NEVER,
