@@ -164,9 +164,9 @@ raft:
   # Default: 0      Variable: WHATNOT_RAFT_LOG_BYTES_MAX      Flag: --raft.logBytesMax=
   logBytesMax: 0
 
-  # The nodes compare their states after this number of entries. If a node differs from the majority, because of a bug or bad memory, it
-  # stops. The setting must be the same on all nodes, otherwise they compare nothing. A comparison costs each node as much as a snapshot.
-  # From 100 to 2147483647.
+  # The nodes compare their states after this number of entries. If a node differs from the majority, because of a bug, bad memory or a wrong
+  # upgrade, it stops. The setting must be the same on all nodes, otherwise they compare nothing. A comparison costs each node as much as
+  # a snapshot. From 100 to 2147483647.
   # Default: 100000      Variable: WHATNOT_RAFT_DIGEST_ENTRIES      Flag: --raft.digestEntries=
   digestEntries: 100000
 

@@ -28,7 +28,10 @@ final class CommandLinePageTest {
                 .toList();
 
         assertThat(names).contains("status", "admin set", "bench storm");
-        assertThat(names.stream().filter(name -> !Pattern.compile("`" + name + "[ `]").matcher(page).find()))
+        assertThat(names.stream()
+                        .filter(name -> !Pattern.compile("`" + name + "[ `]")
+                                .matcher(page)
+                                .find()))
                 .as("commands that the page lacks")
                 .isEmpty();
     }

@@ -77,7 +77,7 @@ class ErrorCodeTest {
                 # Errors
 
                 All modules and the wire protocol use the same codes. In the SDK, a `WhatnotException` has the code, a message, and the outcome of the request.
-                `NOT_APPLIED` means that the request had no effect. `UNKNOWN` means that it may have had an effect.
+                `NOT_APPLIED` means that the request had no effect. `UNKNOWN` means that it may have had an effect. In programs, use the code and the details, never the text.
 
                 The SDK retries some errors automatically, until the caller's time-out. Each retry has the same sequence, so the request takes effect only once.
 
