@@ -40,7 +40,9 @@ public interface Admin {
      * requests. The client reads a thousand at a time, so a longer list consists of several revisions. Works from any machine; with
      * access control only for administrators, else PERMISSION_DENIED.
      */
-    List<Result.SessionView> sessions(Consistency consistency) throws InterruptedException;
+    default List<Result.SessionView> sessions(Consistency consistency) throws InterruptedException {
+        throw Unimplemented.method(this, "Admin.sessions(Consistency)");
+    }
 
     /**
      * The leases and waiting requests of a session, in all namespaces, in the order of the requests. Waiting requests have their
@@ -74,7 +76,9 @@ public interface Admin {
      * @throws WhatnotException PERMISSION_DENIED if this client may not read everything; VIEW_EXPIRED if writing a namespace took
      *     longer than a minute
      */
-    Map<String, Long> backup(OutputStream out) throws IOException, InterruptedException;
+    default Map<String, Long> backup(OutputStream out) throws IOException, InterruptedException {
+        throw Unimplemented.method(this, "Admin.backup(OutputStream)");
+    }
 
     /**
      * Restores a backup into this cluster, which may be new and empty. Overwrites existing data, and deletes nothing. Ttls start again.
@@ -86,7 +90,9 @@ public interface Admin {
      * @throws WhatnotException if the cluster refuses a line, which the message names. All lines before it are restored, and perhaps
      *     some after it
      */
-    Restored restore(Path file) throws IOException, InterruptedException;
+    default Restored restore(Path file) throws IOException, InterruptedException {
+        throw Unimplemented.method(this, "Admin.restore(Path)");
+    }
 
     /**
      * The result of a restore.

@@ -68,7 +68,9 @@ public interface Namespace {
     Result.Locks locks(String path, Scope scope) throws InterruptedException;
 
     /** The same with this consistency. With {@link Consistency#NODE} it works without a leader. */
-    Result.Locks locks(String path, Scope scope, Consistency consistency) throws InterruptedException;
+    default Result.Locks locks(String path, Scope scope, Consistency consistency) throws InterruptedException {
+        return locks(path, scope); // a linearizable answer is new enough for every consistency
+    }
 
     /** The semaphore pool of a path. Use it to create, resize, describe and claim the pool. The pool need not exist. */
     SemaphorePool pool(String path);
@@ -77,7 +79,9 @@ public interface Namespace {
      * The pools of the namespace, in the order of their paths, linearizably. A very long list needs several requests; a pool that is
      * created or removed meanwhile may be missing.
      */
-    List<Result.PoolView> pools() throws InterruptedException;
+    default List<Result.PoolView> pools() throws InterruptedException {
+        throw Unimplemented.method(this, "Namespace.pools()");
+    }
 
     /**
      * The pool that serves the path, as a semaphore. {@link ClusterSemaphore} lists the differences to {@code
@@ -90,7 +94,9 @@ public interface Namespace {
      * change it, call {@code pool(path).resize(size)}. If the cluster loses the pool with its memory, the next use creates it
      * again. Keep the object: the first use of each object sends an extra request.
      */
-    ClusterSemaphore semaphore(String path, long size);
+    default ClusterSemaphore semaphore(String path, long size) {
+        throw Unimplemented.method(this, "Namespace.semaphore(String, long)");
+    }
 
     /**
      * A limit on how often all processes together do something; see {@link RateLimiter} for its guarantees. Keep the object: its
@@ -101,10 +107,14 @@ public interface Namespace {
      * @param permits the limit, at least 1
      * @param period 100 ms to ten years
      */
-    RateLimiter rateLimiter(String path, int permits, Duration period);
+    default RateLimiter rateLimiter(String path, int permits, Duration period) {
+        throw Unimplemented.method(this, "Namespace.rateLimiter(String, int, Duration)");
+    }
 
     /** A latch for all processes. It opens when they have counted it down this number of times. */
-    ClusterLatch latch(String path, long count);
+    default ClusterLatch latch(String path, long count) {
+        throw Unimplemented.method(this, "Namespace.latch(String, long)");
+    }
 
     /**
      * Runs a job once for each scheduled time, although all processes call this method. The first caller runs the job. The others
@@ -118,10 +128,14 @@ public interface Namespace {
      * @return whether this call ran the job
      * @throws Exception the exceptions of the job, or of the request for the lease
      */
-    boolean runOnce(String path, Instant due, LeaseRequest.LeaseTask job) throws Exception;
+    default boolean runOnce(String path, Instant due, LeaseRequest.LeaseTask job) throws Exception {
+        throw Unimplemented.method(this, "Namespace.runOnce(String, Instant, LeaseRequest.LeaseTask)");
+    }
 
     /** An election at a path, in which clients choose one leader. */
-    Leadership leadership(String path);
+    default Leadership leadership(String path) {
+        throw Unimplemented.method(this, "Namespace.leadership(String)");
+    }
 
     /** The result of {@link #locks} as a graph of waiting requests. */
     WaitForGraph waitForGraph(String path, Scope scope) throws InterruptedException;
@@ -177,8 +191,10 @@ public interface Namespace {
      * @param beginning what the names begin with; empty for all
      * @param limit how many at most, 1 to 1,000
      */
-    List<ElementView> children(String path, String beginning, int limit, Consistency consistency)
-            throws InterruptedException;
+    default List<ElementView> children(String path, String beginning, int limit, Consistency consistency)
+            throws InterruptedException {
+        throw Unimplemented.method(this, "Namespace.children(String, String, int, Consistency)");
+    }
 
     /** Everything registered below an element, in the order of paths, all from one revision. */
     List<ElementView> subtree(String path) throws InterruptedException;
@@ -269,10 +285,14 @@ public interface Namespace {
      * @throws WhatnotException if the element can't be put; then nothing is kept
      * @throws InterruptedException if interrupted; then nothing is kept
      */
-    KeptElement keep(String path, Value value) throws InterruptedException;
+    default KeptElement keep(String path, Value value) throws InterruptedException {
+        throw Unimplemented.method(this, "Namespace.keep(String, Value)");
+    }
 
     /** Like {@link #keep}, without blocking. To stop, complete the future first, with {@code cancel} for example. */
-    CompletableFuture<KeptElement> keepAsync(String path, Value value);
+    default CompletableFuture<KeptElement> keepAsync(String path, Value value) {
+        throw Unimplemented.method(this, "Namespace.keepAsync(String, Value)");
+    }
 
     // ---- watches
 
@@ -288,8 +308,12 @@ public interface Namespace {
      *     time-out
      * @throws InterruptedException if interrupted
      */
-    <V> SubtreeCache<V> cache(String path, SubtreeCache.Parser<V> parser) throws InterruptedException;
+    default <V> SubtreeCache<V> cache(String path, SubtreeCache.Parser<V> parser) throws InterruptedException {
+        throw Unimplemented.method(this, "Namespace.cache(String, SubtreeCache.Parser)");
+    }
 
     /** Like {@link #cache}, without blocking. To close the cache, complete the future first, with {@code cancel} for example. */
-    <V> CompletableFuture<SubtreeCache<V>> cacheAsync(String path, SubtreeCache.Parser<V> parser);
+    default <V> CompletableFuture<SubtreeCache<V>> cacheAsync(String path, SubtreeCache.Parser<V> parser) {
+        throw Unimplemented.method(this, "Namespace.cacheAsync(String, SubtreeCache.Parser)");
+    }
 }

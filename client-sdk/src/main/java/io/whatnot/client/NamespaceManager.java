@@ -40,7 +40,12 @@ public interface NamespaceManager extends AutoCloseable {
      * The namespace with this name, in the cluster or in the memory of this manager. In both, locks also work between the threads
      * of this manager.
      */
-    Namespace namespace(String name, Accuracy accuracy);
+    default Namespace namespace(String name, Accuracy accuracy) {
+        if (accuracy == Accuracy.RAFT) {
+            return namespace(name);
+        }
+        throw Unimplemented.method(this, "NamespaceManager.namespace(String, Accuracy)");
+    }
 
     /** All namespaces, linearizably. */
     List<Result.NamespaceView> namespaces() throws InterruptedException;
@@ -51,7 +56,9 @@ public interface NamespaceManager extends AutoCloseable {
     }
 
     /** Like {@link #nodes()}, with another time to wait, for busy machines for example. */
-    List<NodeStatus> nodes(Duration wait) throws InterruptedException;
+    default List<NodeStatus> nodes(Duration wait) throws InterruptedException {
+        throw Unimplemented.method(this, "NamespaceManager.nodes(Duration)");
+    }
 
     /** Creates a namespace; NAMESPACE_EXISTS if it exists. */
     void createNamespace(String name) throws InterruptedException;
@@ -60,7 +67,9 @@ public interface NamespaceManager extends AutoCloseable {
     void dropNamespace(String name) throws InterruptedException;
 
     /** Whether the cluster serves this client. The first call opens the session, and reports that there is none yet. */
-    Health health();
+    default Health health() {
+        throw Unimplemented.method(this, "NamespaceManager.health()");
+    }
 
     /**
      * Commands for operators. The cluster accepts them only from administrators or, without access control, from the machine of a
@@ -69,7 +78,9 @@ public interface NamespaceManager extends AutoCloseable {
     Admin admin();
 
     /** Users, roles and permissions, in a cluster with access control. */
-    Access access();
+    default Access access() {
+        throw Unimplemented.method(this, "NamespaceManager.access()");
+    }
 
     /** Ends all watches, and the session with everything that it owns. Waits a short time for the cluster's confirmation. */
     @Override
@@ -115,13 +126,19 @@ public interface NamespaceManager extends AutoCloseable {
          * next request opens a new session. If the listener puts ephemeral elements again, it should not use {@code ifAbsent},
          * because the old ones may still exist. Runs on a thread of the client.
          */
-        Builder onSessionLost(Consumer<LossReason> listener);
+        default Builder onSessionLost(Consumer<LossReason> listener) {
+            throw Unimplemented.method(this, "NamespaceManager.Builder.onSessionLost(Consumer)");
+        }
 
         /** Encrypts all connections, and checks the nodes' certificates. Default: no encryption. */
-        Builder tls(Tls tls);
+        default Builder tls(Tls tls) {
+            throw Unimplemented.method(this, "NamespaceManager.Builder.tls(Tls)");
+        }
 
         /** The client's credentials, if it does not use a certificate; needs {@link #tls}. Default: none. */
-        Builder credentials(Credentials credentials);
+        default Builder credentials(Credentials credentials) {
+            throw Unimplemented.method(this, "NamespaceManager.Builder.credentials(Credentials)");
+        }
 
         /**
          * A logger for this manager. So several managers can log to different places, and an application needs no backend for
@@ -133,14 +150,18 @@ public interface NamespaceManager extends AutoCloseable {
          * @param logger any thread may call it, even while other threads of the manager wait. So it must return soon, and must
          *     not use the manager. Its exceptions are logged by SLF4J. Default: SLF4J, with a logger for each class
          */
-        Builder withLogger(System.Logger logger);
+        default Builder withLogger(System.Logger logger) {
+            throw Unimplemented.method(this, "NamespaceManager.Builder.withLogger(System.Logger)");
+        }
 
         /**
          * Traces requests that the application sends within its own spans, through the nodes and back. The module {@code
          * whatnot-opentelemetry} has a {@link Tracing} for OpenTelemetry. The span of a request for a lock ends with the cluster's
          * first answer, even if the request then waits for the lock. Default: no tracing.
          */
-        Builder withTracing(Tracing tracing);
+        default Builder withTracing(Tracing tracing) {
+            throw Unimplemented.method(this, "NamespaceManager.Builder.withTracing(Tracing)");
+        }
 
         /**
          * Connects to a cluster.
@@ -156,7 +177,9 @@ public interface NamespaceManager extends AutoCloseable {
          * Runs a node in this process, so that the application's instances form the cluster. Needs the module {@code
          * whatnot-raft-node} on the class path. Call {@link #build} at the end.
          */
-        Builder withRaft(Raft raft);
+        default Builder withRaft(Raft raft) {
+            throw Unimplemented.method(this, "NamespaceManager.Builder.withRaft(Raft)");
+        }
 
         /**
          * Lets the node find the other instances through some of them. The first seed creates the cluster as soon as there are
@@ -166,7 +189,9 @@ public interface NamespaceManager extends AutoCloseable {
          * @param seeds the endpoints of one or more instances, {@code host:port}, as in their {@link Raft#node}. They need not
          *     run yet
          */
-        Builder withGossip(String... seeds);
+        default Builder withGossip(String... seeds) {
+            throw Unimplemented.method(this, "NamespaceManager.Builder.withGossip(String...)");
+        }
 
         /**
          * Enables access control: unknown users have no access. Needs {@link Raft#tls}, and for this manager {@link #tls} with a
@@ -174,20 +199,26 @@ public interface NamespaceManager extends AutoCloseable {
          *
          * @param administrators the first administrators; {@link NamespaceManager#access} adds other users
          */
-        Builder withAcls(String... administrators);
+        default Builder withAcls(String... administrators) {
+            throw Unimplemented.method(this, "NamespaceManager.Builder.withAcls(String...)");
+        }
 
         /**
          * A listener for audit records: changes, denied changes and logins that the node of {@link #withRaft} applies or refuses.
          * Needs {@link #withAcls}. Runs on a thread of the node, one call at a time. If it blocks for too long, it misses
          * records, and then gets their number.
          */
-        Builder onAudit(Consumer<AuditRecord> listener);
+        default Builder onAudit(Consumer<AuditRecord> listener) {
+            throw Unimplemented.method(this, "NamespaceManager.Builder.onAudit(Consumer)");
+        }
 
         /**
          * Lets the node of {@link #withRaft} log each step of each queue of locks and claims, by the logger {@code
          * whatnot.queue}. Use it to find out why requests waited. Default: off.
          */
-        Builder withTrace();
+        default Builder withTrace() {
+            throw Unimplemented.method(this, "NamespaceManager.Builder.withTrace()");
+        }
 
         /**
          * Limits how many leases clients may request per second, in the whole cluster. The cluster refuses further requests with
@@ -203,7 +234,9 @@ public interface NamespaceManager extends AutoCloseable {
          * @param perSecond the rate, up to a million; 0 for no limit
          * @param burst the maximum number of requests at once after a pause, up to a million; 0 for the same number as perSecond
          */
-        Builder withRateLimit(LeasesOfEach each, int perSecond, int burst);
+        default Builder withRateLimit(LeasesOfEach each, int perSecond, int burst) {
+            throw Unimplemented.method(this, "NamespaceManager.Builder.withRateLimit(LeasesOfEach, int, int)");
+        }
 
         /** What a limit of {@link #withRateLimit} applies to. */
         enum LeasesOfEach {
@@ -220,14 +253,18 @@ public interface NamespaceManager extends AutoCloseable {
          * disabled, requests in a deadlock wait until they time out. Creates the namespace if necessary. Default: the cluster's
          * setting, which is enabled at first. See {@link #withRateLimit}.
          */
-        Builder withDeadlockBreak(boolean on);
+        default Builder withDeadlockBreak(boolean on) {
+            throw Unimplemented.method(this, "NamespaceManager.Builder.withDeadlockBreak(boolean)");
+        }
 
         /**
          * Sets a policy for idle elements at a path, in each namespace that this manager uses, soon after the first use, like
          * {@link Namespace#prunePolicy}. Call it once for each path. If other clients hold locks there, the client tries again.
          * Default: no change. See {@link #withRateLimit}.
          */
-        Builder withPruning(String path, Prune policy);
+        default Builder withPruning(String path, Prune policy) {
+            throw Unimplemented.method(this, "NamespaceManager.Builder.withPruning(String, Prune)");
+        }
 
         /**
          * Starts the node of {@link #withRaft}, and connects to it and to the other nodes. Returns before the cluster has
@@ -237,6 +274,8 @@ public interface NamespaceManager extends AutoCloseable {
          * @throws IllegalStateException without {@link #withRaft}, or without its module
          * @throws java.io.UncheckedIOException if the node's folder or its ports can't be used
          */
-        NamespaceManager build();
+        default NamespaceManager build() {
+            throw Unimplemented.method(this, "NamespaceManager.Builder.build()");
+        }
     }
 }

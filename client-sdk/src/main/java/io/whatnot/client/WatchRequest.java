@@ -36,5 +36,7 @@ public interface WatchRequest {
      * Starts the watch for any number of subscribers in this process, each with its own queue. Every subscriber first gets the
      * current state, so {@link #initialState} is not needed, and {@link #after} is not allowed. Continues until you close it.
      */
-    EventMultiplexer multiplex();
+    default EventMultiplexer multiplex() {
+        throw Unimplemented.method(this, "WatchRequest.multiplex()");
+    }
 }

@@ -279,6 +279,11 @@ public sealed interface Result {
             held = List.copyOf(held);
             waiting = List.copyOf(waiting);
         }
+
+        /** An answer without a cluster time: {@link #timeMillis} is 0. */
+        public Locks(Revision revision, List<Blocker> held, List<Waiting> waiting, boolean more) {
+            this(revision, 0, held, waiting, more);
+        }
     }
 
     /**
@@ -330,6 +335,17 @@ public sealed interface Result {
             implements Result {
         public SessionTrace {
             requests = List.copyOf(requests);
+        }
+
+        /** An answer without a cluster time: {@link #timeMillis} is 0. */
+        public SessionTrace(
+                Revision revision,
+                Actor session,
+                long ttlMillis,
+                long remainingMillis,
+                List<Traced> requests,
+                boolean more) {
+            this(revision, 0, session, ttlMillis, remainingMillis, requests, more);
         }
     }
 
