@@ -17,6 +17,12 @@ abstract class ConnectedCommand implements Callable<Integer> {
         return ((Whatnot) spec.root().userObject()).connection;
     }
 
+    /** Whether the command line has this option, before the command's name or after it. */
+    boolean isGiven(String option) {
+        return spec.root().commandLine().getParseResult().asCommandLineList().stream()
+                .anyMatch(level -> level.getParseResult().hasMatchedOption(option));
+    }
+
     /** Where the command says something in words. */
     PrintWriter out() {
         PrintWriter out = spec.commandLine().getOut();

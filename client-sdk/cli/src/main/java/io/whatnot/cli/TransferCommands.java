@@ -10,10 +10,31 @@ import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** Namespaces as files of JSON lines. */
 final class TransferCommands {
     private TransferCommands() {}
+
+    /** A command about a whole namespace, which an argument may name. */
+    private abstract static class Transfer extends ConnectedCommand {
+        @Parameters(
+                paramLabel = "NAMESPACE",
+                arity = "0..1",
+                description = "The namespace; default: that of --namespace.")
+        private Optional<String> argument = Optional.empty();
+
+        /** The argument replaces only the default of the option, which may come from a variable, a profile or a shell. */
+        String namespace() {
+            String option = connection().namespace;
+            String name = argument.orElse(option);
+            if (!name.equals(option) && isGiven("--namespace")) {
+                throw wrongArgument("the argument names the namespace \"" + name + "\", but --namespace names \""
+                        + option + "\"; give only one of them");
+            }
+            return name;
+        }
+    }
 
     /** Writes a namespace down. */
     @Command(
@@ -21,21 +42,22 @@ final class TransferCommands {
             mixinStandardHelpOptions = true,
             description = "Writes the elements of a namespace at one revision, as JSON lines. Leaves out ephemeral"
                     + " elements and locks.")
-    static final class Export extends ConnectedCommand {
+    static final class Export extends Transfer {
         @Option(names = "--file", description = "The file to write; default: standard output.")
         private Optional<Path> file = Optional.empty();
 
         @Override
         public Integer call() throws Exception {
+            String name = namespace();
             long count;
             try (NamespaceManager manager = connection().open()) {
                 if (file.isPresent()) {
                     try (OutputStream out = Files.newOutputStream(file.get())) {
-                        count = connection().namespace(manager).exportTo(out);
+                        count = manager.namespace(name).exportTo(out);
                     }
                 } else {
                     // System.out would hide that something could not be written.
-                    count = connection().namespace(manager).exportTo(new FileOutputStream(FileDescriptor.out));
+                    count = manager.namespace(name).exportTo(new FileOutputStream(FileDescriptor.out));
                 }
             }
             err().println(count + " elements exported");
@@ -48,20 +70,21 @@ final class TransferCommands {
             name = "import",
             mixinStandardHelpOptions = true,
             description = "Writes the elements of an export, and overwrites existing ones.")
-    static final class Import extends ConnectedCommand {
+    static final class Import extends Transfer {
         @Option(names = "--file", description = "The file to read; default: standard input.")
         private Optional<Path> file = Optional.empty();
 
         @Override
         public Integer call() throws Exception {
+            String name = namespace();
             long count;
             try (NamespaceManager manager = connection().open()) {
                 if (file.isPresent()) {
                     try (InputStream in = Files.newInputStream(file.get())) {
-                        count = connection().namespace(manager).importFrom(in);
+                        count = manager.namespace(name).importFrom(in);
                     }
                 } else {
-                    count = connection().namespace(manager).importFrom(System.in);
+                    count = manager.namespace(name).importFrom(System.in);
                 }
             }
             err().println(count + " elements imported");
