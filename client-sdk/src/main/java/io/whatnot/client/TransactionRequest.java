@@ -19,7 +19,8 @@ import java.util.concurrent.CompletableFuture;
  * <p>A transaction has at most 128 compares and 128 operations, with 1 MiB of paths and values. The elements that it reads may
  * also have 1 MiB. The operations are executed in their order, and each sees the effects of the earlier ones. If one operation is
  * refused, because of a lock of another client for example, the whole transaction is refused with the same code, and the message
- * names the operation. Two operations can't change the same path: see {@link Transaction}.
+ * names the operation. Two operations of one list can't change the same path. They also can't put or register at or below a path
+ * that the list deletes, or delete below a path that it deletes recursively.
  */
 public interface TransactionRequest {
     /** Adds compares. */

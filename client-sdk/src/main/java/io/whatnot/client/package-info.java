@@ -50,6 +50,8 @@
  * on these threads. The listener of a watch gets one call at a time.
  */
 @NullMarked
+@PublicApi
 package io.whatnot.client;
 
+import io.whatnot.core.annotation.PublicApi;
 import org.jspecify.annotations.NullMarked;

@@ -52,6 +52,7 @@ class ArchitectureTest {
     private static final String STATE = "io.whatnot.core.state..";
     private static final String MAP = "io.whatnot.core.state.map..";
     private static final String ENGINE = "io.whatnot.core.engine..";
+    private static final String MARKS = "io.whatnot.core.annotation";
     private static final String OURS = "io.whatnot..";
 
     /** The packages of protocol that protoc writes. */
@@ -72,7 +73,7 @@ class ArchitectureTest {
                 .resideInAPackage(MODEL)
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage(MODEL, "java..", "javax.crypto..", "org.jspecify..")
+                .resideInAnyPackage(MODEL, MARKS, "java..", "javax.crypto..", "org.jspecify..")
                 .check(CORE);
     }
 
@@ -82,7 +83,7 @@ class ArchitectureTest {
                 .that()
                 .resideInAPackage(PROTOCOL)
                 .should()
-                .dependOnClassesThat(resideInAPackage(OURS).and(not(resideInAnyPackage(MODEL, PROTOCOL))))
+                .dependOnClassesThat(resideInAPackage(OURS).and(not(resideInAnyPackage(MODEL, PROTOCOL, MARKS))))
                 .check(CORE);
     }
 
@@ -119,7 +120,7 @@ class ArchitectureTest {
                     .resideInAPackage(own)
                     .should()
                     .onlyDependOnClassesThat()
-                    .resideInAnyPackage(own, MAP, MODEL, "java..", "org.jspecify..")
+                    .resideInAnyPackage(own, MAP, MODEL, MARKS, "java..", "org.jspecify..")
                     .check(CORE);
         }
     }
@@ -131,7 +132,7 @@ class ArchitectureTest {
                 .resideInAPackage(MAP)
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage(MAP, "java..", "org.jspecify..")
+                .resideInAnyPackage(MAP, MARKS, "java..", "org.jspecify..")
                 .check(CORE);
     }
 

@@ -4,6 +4,8 @@
  * as a program.
  */
 @NullMarked
+@Internal
 package io.whatnot.node;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

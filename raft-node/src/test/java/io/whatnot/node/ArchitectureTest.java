@@ -16,6 +16,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.whatnot.core.annotation.Internal;
 import io.whatnot.core.engine.HeapBudget;
 import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.wire.Endpoints;
@@ -165,7 +166,7 @@ class ArchitectureTest {
                 .resideInAPackage(CONFIG)
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(CONFIG, "java..", "org.jspecify..", "org.snakeyaml..")
-                        .or(belongToAnyOf(Endpoints.class, HeapBudget.class)))
+                        .or(belongToAnyOf(Endpoints.class, HeapBudget.class, Internal.class)))
                 .check(CLASSES);
     }
 

@@ -4,6 +4,8 @@
  * ShedLock if these are on the class path. {@link io.whatnot.spring.WhatnotProperties} lists all properties.
  */
 @NullMarked
+@PublicApi
 package io.whatnot.spring;
 
+import io.whatnot.core.annotation.PublicApi;
 import org.jspecify.annotations.NullMarked;

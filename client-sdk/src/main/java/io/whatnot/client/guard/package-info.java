@@ -3,6 +3,8 @@
  * or another service. These classes store the highest token that they have seen, and refuse lower ones.
  */
 @NullMarked
+@PublicApi
 package io.whatnot.client.guard;
 
+import io.whatnot.core.annotation.PublicApi;
 import org.jspecify.annotations.NullMarked;

@@ -9,6 +9,8 @@
  * {@code connection}, and {@code wire} uses none of them.
  */
 @NullMarked
+@Internal
 package io.whatnot.client.internal;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

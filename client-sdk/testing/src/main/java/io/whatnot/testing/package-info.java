@@ -4,6 +4,8 @@
  * itself.
  */
 @NullMarked
+@PublicApi
 package io.whatnot.testing;
 
+import io.whatnot.core.annotation.PublicApi;
 import org.jspecify.annotations.NullMarked;

@@ -14,6 +14,8 @@
  * all on one thread.
  */
 @NullMarked
+@Internal
 package io.whatnot.core.engine;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,6 @@
 package io.whatnot.core.model;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * revision, with cause ADMIN. So do the sessions of a removed user. No command may leave the cluster without an
  * administrator.
  */
+@Internal
 public sealed interface AccessCommand extends Command {
     /** The maximum number of roles in a cluster. */
     int ROLES_MAX = 1_000;

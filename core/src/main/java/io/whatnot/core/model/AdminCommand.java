@@ -1,11 +1,13 @@
 package io.whatnot.core.model;
 
+import io.whatnot.core.annotation.Internal;
 import java.util.List;
 
 /**
  * Operator commands, which act on the resources of other clients. Without access control, a node accepts them only from
  * its own machine. Resources that these commands end have the cause ADMIN.
  */
+@Internal
 public sealed interface AdminCommand extends Command {
     /** The maximum number of settings in one change. */
     int SETTINGS_MAX = 64;

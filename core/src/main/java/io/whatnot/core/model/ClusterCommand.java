@@ -1,11 +1,13 @@
 package io.whatnot.core.model;
 
+import io.whatnot.core.annotation.Internal;
 import java.util.List;
 
 /**
  * Internal commands about the cluster. The leader appends them to the log. Nodes never accept them from any connection.
  * They belong to no session.
  */
+@Internal
 public sealed interface ClusterCommand extends Command {
     @Override
     default boolean needsSession() {

@@ -1,11 +1,13 @@
 package io.whatnot.core.model;
 
+import io.whatnot.core.annotation.Internal;
 import java.util.Locale;
 
 /**
  * An operation that a client or a node asks the cluster to perform. The log replicates it to every node, where the
  * state machine applies it. A command validates everything that does not depend on the state.
  */
+@Internal
 public sealed interface Command
         permits NamespaceCommand,
                 ElementCommand,

@@ -1,5 +1,7 @@
 package io.whatnot.core.model;
 
+import io.whatnot.core.annotation.Internal;
+import io.whatnot.core.annotation.PublicApi;
 import java.util.Objects;
 
 /**
@@ -7,6 +9,7 @@ import java.util.Objects;
  * request, and fails with LOCKED on conflict. If a command names a lease (not 0), its session must hold the lease, and
  * the lease must cover the path. Otherwise it fails with STALE_TOKEN.
  */
+@Internal
 public sealed interface ElementCommand extends Command {
     /** The longest ttl of an element: ten years, in milliseconds. */
     long TTL_MILLIS_MAX = 10L * 365 * 24 * 3600 * 1000;
@@ -134,6 +137,7 @@ public sealed interface ElementCommand extends Command {
      * @param ifModRevision its last change must have this revision; 0 for any
      * @param ifPresent it must be registered, whatever its version; from {@link FeatureLevel#IF_PRESENT} on
      */
+    @PublicApi
     record Condition(boolean ifAbsent, long ifVersion, long ifModRevision, boolean ifPresent) {
         /** No precondition. */
         public static final Condition NONE = new Condition(false, 0, 0);

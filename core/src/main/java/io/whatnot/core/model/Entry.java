@@ -1,5 +1,6 @@
 package io.whatnot.core.model;
 
+import io.whatnot.core.annotation.Internal;
 import java.util.List;
 
 /**
@@ -10,6 +11,7 @@ import java.util.List;
  * @param foundingLevel the cluster's initial feature level, which the first leader determines by asking all nodes;
  *     ignored if the cluster already has a level; usually 0, for none
  */
+@Internal
 public record Entry(long timeMillis, List<Request> requests, int foundingLevel) {
     /** Creates an entry without a founding level. */
     public Entry(long timeMillis, List<Request> requests) {

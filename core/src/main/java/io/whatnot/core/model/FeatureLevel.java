@@ -1,5 +1,6 @@
 package io.whatnot.core.model;
 
+import io.whatnot.core.annotation.Internal;
 import java.util.Set;
 
 /**
@@ -11,6 +12,7 @@ import java.util.Set;
  * <p>Add a level when you change the effect of applying an entry, or add a command, field or value to the log. See
  * docs/contributing.md for the steps.
  */
+@Internal
 public final class FeatureLevel {
     /** The level of a cluster whose level was never raised. */
     public static final int FIRST = 1;

@@ -1,8 +1,10 @@
 package io.whatnot.core.model;
 
+import io.whatnot.core.annotation.Internal;
 import java.util.List;
 
 /** Lease commands. Within a session, a lease is identified by the sequence of the request that acquired it. */
+@Internal
 public sealed interface LeaseCommand extends Command {
     /** The shortest ttl of a lease, in milliseconds. */
     long TTL_MILLIS_MIN = 100;

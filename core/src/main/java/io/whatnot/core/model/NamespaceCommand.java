@@ -1,6 +1,9 @@
 package io.whatnot.core.model;
 
+import io.whatnot.core.annotation.Internal;
+
 /** Commands about whole namespaces. A name is 1 to 64 of {@code a-z 0-9 . _ -}, starting with a letter or digit. */
+@Internal
 public sealed interface NamespaceCommand extends Command {
     /** The namespace name. */
     String namespace();

@@ -1,5 +1,6 @@
 package io.whatnot.core.model;
 
+import io.whatnot.core.annotation.Internal;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -15,6 +16,7 @@ import javax.crypto.spec.PBEKeySpec;
  *
  * @param text {@code pbkdf2-sha512:ROUNDS:SALT:HASH}, the last two in Base64
  */
+@Internal
 public record PasswordHash(String text) {
     /** The longest password, in characters. */
     public static final int PASSWORD_MAX = 256;

@@ -1,9 +1,12 @@
 package io.whatnot.core.model;
 
+import io.whatnot.core.annotation.Internal;
+
 /**
  * Commands that manage semaphore pools. Like element changes, they fail if another owner holds a lock on the path. For
  * a prefix pool, locks below the path also count. To claim slots, use {@link LeaseCommand.Acquire}.
  */
+@Internal
 public sealed interface PoolCommand extends Command {
     @Override
     default int minLevel() {

@@ -1,9 +1,12 @@
 package io.whatnot.core.model;
 
+import io.whatnot.core.annotation.Internal;
+
 /**
  * Commands that control pruning, the removal of idle elements. They set policies and mark elements as active. They
  * require {@link FeatureLevel#PRUNING}.
  */
+@Internal
 public sealed interface PruneCommand extends Command {
     @Override
     default int minLevel() {

@@ -1,8 +1,10 @@
 package io.whatnot.core.model;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.Nullable;
 
 /** A read request. Reads change nothing, wait for no lock, and are answered from one revision. */
+@Internal
 public sealed interface Query {
     /** The maximum number of elements in a page. */
     int PAGE_MAX = 1_000;

@@ -1,11 +1,13 @@
 package io.whatnot.core.model;
 
+import io.whatnot.core.annotation.Internal;
 import java.time.Duration;
 
 /**
  * Durations as people read them, in messages, logs and listings: "250 ms", "1.5 s", "3 min 20 s", "23 h 59 min", "2 d 4 h".
  * Shows at most two units, and truncates the rest instead of rounding up. The format is the same in every locale.
  */
+@Internal
 public final class ReadableDuration {
     private static final long SECOND = 1_000;
     private static final long MINUTE = 60 * SECOND;

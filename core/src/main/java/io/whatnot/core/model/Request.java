@@ -1,5 +1,6 @@
 package io.whatnot.core.model;
 
+import io.whatnot.core.annotation.Internal;
 import java.util.List;
 
 /**
@@ -14,6 +15,7 @@ import java.util.List;
  * @param owner the owner within the session; empty if the request is its own owner
  * @param command what to do
  */
+@Internal
 public record Request(long session, long sequence, long mark, List<Long> ended, String owner, Command command) {
     /** The longest owner label, in characters. */
     public static final int OWNER_MAX = 128;

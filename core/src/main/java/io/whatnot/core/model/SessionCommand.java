@@ -1,8 +1,10 @@
 package io.whatnot.core.model;
 
+import io.whatnot.core.annotation.Internal;
 import java.util.List;
 
 /** Commands about the session that they are sent in. */
+@Internal
 public sealed interface SessionCommand extends Command {
     /** The shortest ttl of a session, in milliseconds. */
     long TTL_MILLIS_MIN = 1_000;

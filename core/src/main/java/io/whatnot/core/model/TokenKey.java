@@ -1,5 +1,6 @@
 package io.whatnot.core.model;
 
+import io.whatnot.core.annotation.Internal;
 import java.security.SecureRandom;
 import java.util.Base64;
 
@@ -8,6 +9,7 @@ import java.util.Base64;
  *
  * @param base64 32 random bytes in Base64
  */
+@Internal
 public record TokenKey(String base64) {
     private static final int BYTES = 32;
 

@@ -1,5 +1,7 @@
 package io.whatnot.core.model;
 
+import io.whatnot.core.annotation.Internal;
+import io.whatnot.core.annotation.PublicApi;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param then the operations to run if all compares match
  * @param otherwise the operations to run if a compare does not match
  */
+@Internal
 public record Transaction(String namespace, List<Compare> compares, List<Operation> then, List<Operation> otherwise)
         implements Command {
     /** The maximum number of operations in both lists together; also the maximum number of compares. */
@@ -66,6 +69,7 @@ public record Transaction(String namespace, List<Compare> compares, List<Operati
     }
 
     /** A condition of a transaction. */
+    @PublicApi
     public sealed interface Compare {
         /** The path of the compared element; null if this compare checks a lease. */
         @Nullable

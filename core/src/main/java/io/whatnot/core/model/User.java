@@ -1,5 +1,6 @@
 package io.whatnot.core.model;
 
+import io.whatnot.core.annotation.Internal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param roles the names of the user's roles, sorted
  * @param password the password hash; null if the user has no password
  */
+@Internal
 public record User(
         String name, List<String> roles, @Nullable PasswordHash password) {
     /** The longest name of a user, in characters. */

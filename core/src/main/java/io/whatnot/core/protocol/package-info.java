@@ -7,6 +7,8 @@
  * touch them. Decoding checks everything the model's constructors check, so what has been decoded is well-formed.
  */
 @NullMarked
+@Internal
 package io.whatnot.core.protocol;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

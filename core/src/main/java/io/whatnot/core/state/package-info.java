@@ -17,6 +17,8 @@
  * <p>There is no clock, randomness, thread, I/O or configuration here, and no walk over an unordered collection.
  */
 @NullMarked
+@Internal
 package io.whatnot.core.state;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -3,6 +3,8 @@
  * processor time of the process, and paces long writes.
  */
 @NullMarked
+@Internal
 package io.whatnot.core.time;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

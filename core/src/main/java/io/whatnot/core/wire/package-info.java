@@ -4,6 +4,8 @@
  * {@link io.whatnot.core.wire.FrameListener}.
  */
 @NullMarked
+@Internal
 package io.whatnot.core.wire;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -3,6 +3,8 @@
  * without a leader, and report when there is none.
  */
 @NullMarked
+@Internal
 package io.whatnot.node.http;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

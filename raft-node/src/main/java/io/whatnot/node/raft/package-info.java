@@ -8,6 +8,8 @@
  * None of them uses {@link io.whatnot.node.raft.RaftLog}.
  */
 @NullMarked
+@Internal
 package io.whatnot.node.raft;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -8,6 +8,8 @@
  * breaks things half-way, and checks the outcome against the file system.
  */
 @NullMarked
+@Internal
 package io.whatnot.samples.indexer;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -5,6 +5,8 @@
  * <p>What users do with a single lease belongs in {@code lease}.
  */
 @NullMarked
+@Internal
 package io.whatnot.client.internal.session;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -5,6 +5,8 @@
  * <p>Packing requests into log entries belongs in {@code leader}; answering queries belongs in {@code read}.
  */
 @NullMarked
+@Internal
 package io.whatnot.core.engine.ingress;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

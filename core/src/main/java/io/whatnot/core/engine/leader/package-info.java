@@ -5,6 +5,8 @@
  * <p>This package does not depend on client streams.
  */
 @NullMarked
+@Internal
 package io.whatnot.core.engine.leader;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -4,6 +4,8 @@
  * <p>Nothing here changes the state or knows the streams of clients.
  */
 @NullMarked
+@Internal
 package io.whatnot.core.engine.read;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -8,6 +8,8 @@
  * a lock.
  */
 @NullMarked
+@Internal
 package io.whatnot.core.state.lock;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

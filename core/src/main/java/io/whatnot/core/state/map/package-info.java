@@ -3,6 +3,8 @@
  * Unpublished nodes are edited in place: Bagwell's and Hickey's transients, on a B+ tree.
  */
 @NullMarked
+@Internal
 package io.whatnot.core.state.map;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

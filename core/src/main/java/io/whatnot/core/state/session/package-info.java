@@ -3,6 +3,8 @@
  * acknowledged them. The idea is Ongaro's, "Consensus" (2014), section 6.3.
  */
 @NullMarked
+@Internal
 package io.whatnot.core.state.session;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -5,6 +5,8 @@
  * <p>It never contacts other nodes. The handling of lost state belongs in {@code recovery}.
  */
 @NullMarked
+@Internal
 package io.whatnot.node.raft.log;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

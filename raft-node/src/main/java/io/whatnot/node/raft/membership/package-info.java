@@ -4,6 +4,8 @@
  * <p>Voters that lost their log, and the first start of a cluster, belong in {@code recovery}.
  */
 @NullMarked
+@Internal
 package io.whatnot.node.raft.membership;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

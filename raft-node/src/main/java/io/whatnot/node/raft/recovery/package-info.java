@@ -5,6 +5,8 @@
  * <p>Ordinary membership changes belong in {@code membership}.
  */
 @NullMarked
+@Internal
 package io.whatnot.node.raft.recovery;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

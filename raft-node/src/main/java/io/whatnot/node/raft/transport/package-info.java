@@ -5,6 +5,8 @@
  * <p>The logic that handles a message does not belong here.
  */
 @NullMarked
+@Internal
 package io.whatnot.node.raft.transport;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;
