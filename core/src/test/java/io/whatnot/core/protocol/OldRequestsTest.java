@@ -77,6 +77,18 @@ class OldRequestsTest {
         });
     }
 
+    @Test
+    void aClientMayStillSendEveryRequestThatAnEarlierVersionAccepted() throws IOException {
+        for (Line line : lines()) {
+            Request request = RequestCodec.decode(line.bytes);
+            boolean hasNoSecret = request.command() instanceof SessionCommand.Open open
+                    && open.secret().equals(new Secret(0, 0));
+            if (!hasNoSecret) { // every SDK chooses a random secret
+                assertThat(RequestCodec.decodeNew(line.bytes)).isEqualTo(request);
+            }
+        }
+    }
+
     /** The first versions wrote an empty condition where there is none. It means the same. */
     private static ByteString withoutEmptyConditions(ByteString bytes) throws InvalidProtocolBufferException {
         V1.Request.Builder request = V1.Request.parseFrom(bytes).toBuilder();

@@ -4,6 +4,7 @@ import static io.whatnot.core.wire.Peer.ofUser;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import io.whatnot.core.engine.AuditTrail;
 import io.whatnot.core.engine.Engine;
 import io.whatnot.core.engine.FakeStream;
@@ -545,29 +546,49 @@ final class RequestHandlerTest {
     }
 
     @Test
-    void anEmptyConditionIsRefusedAndNothingIsOverwritten() {
+    void aConditionOfZerosIsRefusedAndNothingIsOverwritten() {
         ann.open();
-        V1.Put put = V1.Put.newBuilder()
-                .setNamespace("n")
-                .setPath("/a")
-                .setCondition(V1.Condition.newBuilder().setIfVersion(0))
+        // Java leaves a 0 out, but other libraries, such as that of Node.js, write it.
+        V1.Condition ifVersionZero = V1.Condition.newBuilder()
+                .setUnknownFields(UnknownFieldSet.newBuilder()
+                        .addField(
+                                V1.Condition.IF_VERSION_FIELD_NUMBER,
+                                UnknownFieldSet.Field.newBuilder().addVarint(0).build())
+                        .build())
                 .build();
-        V1.Request alone = V1.Request.newBuilder()
-                .setSession(ann.session)
-                .setSequence(100)
-                .setPut(put)
-                .build();
-        V1.Request within = alone.toBuilder()
-                .setTransact(V1.Transact.newBuilder()
-                        .setNamespace("n")
-                        .addOtherwise(
-                                V1.Operation.newBuilder().setPut(put.toBuilder().clearNamespace())))
-                .build();
-        for (V1.Request request : List.of(alone, within)) {
+        for (V1.Request request : changesWith(ifVersionZero)) {
             V1.Answer answer = ann.call(V1.Call.newBuilder().setRequest(request.toByteString()), true);
             assertThat(refusal(answer)).isEqualTo(ErrorCode.INVALID_ARGUMENT);
+            assertThat(answer.getResult().getRefused().getMessage()).contains("if_version 0 checks nothing");
             assertThat(answer.getNotProposed()).isTrue();
         }
+    }
+
+    @Test
+    void theEmptyConditionThatTheFirstReleaseSendsChecksNothing() {
+        ann.open();
+        assertThat(changesWith(V1.Condition.getDefaultInstance()))
+                .map(request -> ann.call(V1.Call.newBuilder().setRequest(request.toByteString()), true))
+                .map(answer -> answer.getResult().getKindCase().name())
+                .containsExactly("WRITTEN", "DELETED", "TRANSACTED", "TRANSACTED");
+    }
+
+    /** A put and a delete with this condition: alone, and in each branch of a transaction. */
+    private List<V1.Request> changesWith(V1.Condition condition) {
+        V1.Put put = V1.Put.newBuilder().setPath("/a").setCondition(condition).build();
+        V1.Delete delete =
+                V1.Delete.newBuilder().setPath("/a").setCondition(condition).build();
+        V1.Transact transact = V1.Transact.newBuilder().setNamespace("n").build();
+        V1.Request.Builder request = V1.Request.newBuilder().setSession(ann.session);
+        return List.of(
+                request.setSequence(100).setPut(put.toBuilder().setNamespace("n")).build(),
+                request.setSequence(101).setDelete(delete.toBuilder().setNamespace("n")).build(),
+                request.setSequence(102)
+                        .setTransact(transact.toBuilder().addThen(V1.Operation.newBuilder().setPut(put)))
+                        .build(),
+                request.setSequence(103)
+                        .setTransact(transact.toBuilder().addOtherwise(V1.Operation.newBuilder().setDelete(delete)))
+                        .build());
     }
 
     // ---- who takes part
