@@ -9,8 +9,8 @@ import java.util.Set;
  * versions reach the same state. Each version supports all levels up to its newest. A node stops if it sees a higher
  * level.
  *
- * <p>Add a level when you change the effect of applying an entry, or add a command, field or value to the log. See
- * docs/contributing.md for the steps.
+ * <p>A change to the effect of applying an entry, or a new command, field or value in the log, needs a level that no
+ * release has. See docs/contributing.md for the steps.
  */
 @Internal
 public final class FeatureLevel {
@@ -50,8 +50,14 @@ public final class FeatureLevel {
      */
     public static final int STRICTER_ACCESS = 11;
 
+    /**
+     * The level of all changes since the latest release. The text of a refusal is no part of the state: images and
+     * limits leave it out.
+     */
+    public static final int TWELFTH = 12;
+
     /** The newest level that this version supports. */
-    public static final int NEWEST = STRICTER_ACCESS;
+    public static final int NEWEST = TWELFTH;
 
     /** The names of the settings that {@link #RATE_LIMITS} adds. */
     public static final Set<String> RATE_SETTINGS = Set.of(

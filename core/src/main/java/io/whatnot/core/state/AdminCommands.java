@@ -124,7 +124,7 @@ final class AdminCommands {
         }
         if (raise.level() != state.foundedLevel) {
             step.revision();
-            state.foundedLevel = raise.level();
+            state.setLevel(raise.level());
             Leases.cutDeadlocks(step);
         }
         return new Result.Done(new Revision(state.revision));

@@ -18,6 +18,7 @@ import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.lock.Owner;
 import io.whatnot.core.state.lock.Pools;
 import io.whatnot.core.state.lock.WaitingRequest;
+import io.whatnot.core.state.session.RefusalTexts;
 import io.whatnot.core.state.session.Session;
 import io.whatnot.core.state.tree.Element;
 import io.whatnot.core.state.tree.Policies.Policy;
@@ -166,7 +167,7 @@ public final class ImageReader {
         if (level < 0) {
             throw new IOException("the image has feature level " + level);
         }
-        state.foundedLevel = level;
+        state.setLevel(level);
         if (isTooNew()) {
             return; // this version can't interpret the other fields
         }
@@ -259,14 +260,17 @@ public final class ImageReader {
                 message.getTtl(),
                 message.getDeadline());
         NavigableMap<Long, Result> answers = new TreeMap<>();
-        message.getAnswersList().forEach(kept -> answers.put(kept.getSequence(), ResultCodec.decode(kept.getResult())));
+        message.getAnswersList().forEach(kept -> answers.put(kept.getSequence(), result(kept)));
         NavigableMap<Long, Session.End> ends = new TreeMap<>();
         message.getEndsList()
-                .forEach(kept -> ends.put(
-                        kept.getSequence(),
-                        new Session.End(ResultCodec.decode(kept.getResult()), kept.getTombstone())));
+                .forEach(kept -> ends.put(kept.getSequence(), new Session.End(result(kept), kept.getTombstone())));
         state.sessions.restore(session.id(), message.getMark(), answers, ends);
         state.addDeadline(SessionRules.deadlineOf(session));
+    }
+
+    private Result result(V1Log.Kept kept) {
+        Result result = ResultCodec.decode(kept.getResult());
+        return state.sessions.textsAreState() ? result : RefusalTexts.restored(kept.getSequence(), result);
     }
 
     private void lease(V1Log.Lease message) {

@@ -15,6 +15,7 @@ import io.whatnot.core.state.lock.Owner;
 import io.whatnot.core.state.lock.Pools;
 import io.whatnot.core.state.lock.WaitingRequest;
 import io.whatnot.core.state.map.OrderedMap;
+import io.whatnot.core.state.session.RefusalTexts;
 import io.whatnot.core.state.session.Session;
 import io.whatnot.core.state.tree.Element;
 import io.whatnot.core.state.tree.Elements;
@@ -69,7 +70,7 @@ public final class ImageWriter {
             writeAccess(state.access);
         }
         for (OrderedMap.Entry<Long, Session> session : state.sessions.all()) {
-            write(V1Log.Record.newBuilder().setSession(session(session.value())));
+            write(V1Log.Record.newBuilder().setSession(session(session.value(), state.sessions.textsAreState())));
         }
         for (String namespace : state.elements.namespaces()) {
             writeNamespace(state, namespace);
@@ -180,7 +181,7 @@ public final class ImageWriter {
                 .build();
     }
 
-    private static V1Log.Session session(Session session) {
+    private static V1Log.Session session(Session session, boolean withTexts) {
         V1Log.Session.Builder message = V1Log.Session.newBuilder()
                 .setId(session.id())
                 .setSecret(CommonCodec.encode(session.secret()))
@@ -191,18 +192,18 @@ public final class ImageWriter {
                 .setUser(session.actor().user())
                 .setRole(session.actor().role());
         for (OrderedMap.Entry<Long, Result> answer : session.answers()) {
-            message.addAnswers(kept(answer.key(), answer.value(), false));
+            message.addAnswers(kept(answer.key(), answer.value(), false, withTexts));
         }
         for (OrderedMap.Entry<Long, Session.End> end : session.ends()) {
-            message.addEnds(kept(end.key(), end.value().result(), end.value().tombstone()));
+            message.addEnds(kept(end.key(), end.value().result(), end.value().tombstone(), withTexts));
         }
         return message.build();
     }
 
-    private static V1Log.Kept kept(long sequence, Result result, boolean tombstone) {
+    private static V1Log.Kept kept(long sequence, Result result, boolean tombstone, boolean withText) {
         return V1Log.Kept.newBuilder()
                 .setSequence(sequence)
-                .setResult(ResultCodec.encode(result))
+                .setResult(ResultCodec.encode(withText ? result : RefusalTexts.without(result)))
                 .setTombstone(tombstone)
                 .build();
     }

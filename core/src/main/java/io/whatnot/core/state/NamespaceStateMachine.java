@@ -164,7 +164,7 @@ public final class NamespaceStateMachine {
         void found(int level) {
             if (level != 0 && !draft.isFounded()) {
                 requireKnown("the cluster is founded at", level);
-                draft.foundedLevel = level;
+                draft.setLevel(level);
             }
         }
 

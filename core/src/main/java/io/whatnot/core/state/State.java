@@ -235,6 +235,14 @@ public final class State {
         return Math.max(foundedLevel, FeatureLevel.FIRST);
     }
 
+    /** Sets the feature level, and converts what the state holds to it. */
+    void setLevel(int level) {
+        foundedLevel = level;
+        if (level >= FeatureLevel.TWELFTH) {
+            sessions.leaveOutTexts();
+        }
+    }
+
     /**
      * Refuses a command that needs a higher feature level; otherwise returns null. The refusal is temporary while a
      * recovering cluster does not yet know which level all nodes support. Clients then wait, and can reclaim their

@@ -55,7 +55,7 @@ class ModelTest {
             Applied applied = machine.apply(entry);
             steps.add(entry, applied);
             requireEqual(Comparison.withoutMessages(applied), model.apply(entry));
-            assertThat(other.apply(entry)).isEqualTo(applied);
+            Comparison.requireSameOnReplica(other, entry, applied);
             EventReplay.check(before, entry, applied, machine.state());
             Invariants.check(machine.state());
             workload.learn(entry, applied);

@@ -45,7 +45,7 @@ class ImageTest {
                 Entry entry = workload.next();
                 Applied applied = machine.apply(entry);
                 steps.add(entry, applied);
-                assertThat(restored.apply(entry)).isEqualTo(applied);
+                Comparison.requireSameOnReplica(restored, entry, applied);
                 workload.learn(entry, applied);
             }
             assertThat(image(restored.state())).isEqualTo(image(machine.state()));

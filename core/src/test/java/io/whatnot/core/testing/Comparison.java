@@ -1,9 +1,15 @@
 package io.whatnot.core.testing;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whatnot.core.model.Entry;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.state.Applied;
+import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.Settings;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
@@ -47,6 +53,37 @@ public final class Comparison {
                 applied.senders(),
                 List.of(),
                 List.of());
+    }
+
+    /**
+     * Requires that a replica does with an entry what another did. Where images have no texts, a restored replica has
+     * other words for a stored refusal.
+     */
+    public static void requireSameOnReplica(NamespaceStateMachine replica, Entry entry, Applied expected) {
+        boolean textsAreState = replica.state().level() < FeatureLevel.TWELFTH;
+        Applied applied = replica.apply(entry);
+        assertThat(applied).isEqualTo(textsAreState ? expected : withWordsOf(applied, expected));
+    }
+
+    /** {@code applied}, but each refusal among its results has the message of that in {@code other}. */
+    private static Applied withWordsOf(Applied other, Applied applied) {
+        List<Result> results = new ArrayList<>(applied.results());
+        for (int i = 0; i < results.size(); i++) {
+            if (results.get(i) instanceof Refused refused && other.results().get(i) instanceof Refused words) {
+                results.set(i, new Refused(refused.code(), words.message(), refused.detail()));
+            }
+        }
+        return new Applied(
+                applied.timeMillis(),
+                applied.revision(),
+                results,
+                applied.events(),
+                applied.pushes(),
+                applied.dropped(),
+                applied.accessChanges(),
+                applied.senders(),
+                applied.waitMillis(),
+                applied.holdMillis());
     }
 
     /** The same without the message of a refusal, without which of several deadlocks it names, and without the bytes of the state, which the model does not count. */

@@ -1,6 +1,7 @@
 package io.whatnot.core.testing;
 
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
@@ -331,7 +332,7 @@ public final class Invariants {
                 "is kept as",
                 id);
         bytes += session.bytes();
-        KeptBytes.check(session);
+        KeptBytes.check(session, state.level() < FeatureLevel.TWELFTH);
         if (damaged.test(session)) {
             if (session.deadlineMillis() > state.timeMillis()) {
                 noteDeadline(session.deadlineMillis(), session);

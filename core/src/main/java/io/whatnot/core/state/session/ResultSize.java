@@ -11,9 +11,12 @@ final class ResultSize {
     private static final int BLOCKER = 160;
     private static final int ELEMENT = 160;
 
+    /** Stands for the text of a refusal, whatever its length, once texts are no part of the state. */
+    private static final int TEXT = 128;
+
     private ResultSize() {}
 
-    static long of(Result result) {
+    static long of(Result result, boolean textsAreState) {
         if (result instanceof Result.Refused refused) {
             long blockers = 0;
             if (refused.detail() instanceof Detail.Blocked blocked) {
@@ -25,12 +28,12 @@ final class ResultSize {
                     blockers += of(wait.request()) + of(wait.held());
                 }
             }
-            return FIXED + refused.message().length() + blockers;
+            return FIXED + (textsAreState ? refused.message().length() : TEXT) + blockers;
         }
         if (result instanceof Result.Transacted transacted) {
             long results = 0;
             for (Result each : transacted.results()) {
-                results += of(each);
+                results += of(each, textsAreState);
             }
             return FIXED + results;
         }

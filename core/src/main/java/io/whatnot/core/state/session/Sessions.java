@@ -11,9 +11,15 @@ import io.whatnot.core.state.map.Edit;
 import io.whatnot.core.state.map.OrderedMap;
 import io.whatnot.core.state.session.Session.End;
 import io.whatnot.core.state.session.Session.Ephemeral;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** All sessions, and the answers they were given. */
@@ -22,6 +28,7 @@ public final class Sessions {
     private OrderedMap<Long, Session> sessions;
     private OrderedMap<Secret, Long> bySecret;
     private long bytes;
+    private boolean textsAreState = true;
     /** Caches the session that was changed last, because a command changes its session several times. */
     private @Nullable Session last;
 
@@ -38,6 +45,7 @@ public final class Sessions {
         this.sessions = from.sessions;
         this.bySecret = from.bySecret;
         this.bytes = from.bytes;
+        this.textsAreState = from.textsAreState;
     }
 
     /** The session of that id, or null. */
@@ -135,7 +143,7 @@ public final class Sessions {
                 first != null && first.key() < mark;
                 first = session.answers.first()) {
             session.answers = session.answers.remove(edit, first.key());
-            countAnswer(session, -ResultSize.of(first.value()));
+            countAnswer(session, -size(first.value()));
         }
         // A tombstone's sequence was at or above the old mark when it was made, and no later mark can have passed it.
         OrderedMap.Entry<Long, End> end = session.ends.isEmpty() ? null : session.ends.higher(session.mark - 1);
@@ -148,6 +156,12 @@ public final class Sessions {
         session.mark = mark;
     }
 
+    private void putAnswer(Session session, long sequence, Result answer) {
+        session.answers = session.answers.put(edit, sequence, toKeep(answer));
+        session.latest = Math.max(session.latest, sequence);
+        countAnswer(session, size(answer));
+    }
+
     private void countAnswer(Session session, long more) {
         session.answerBytes += more;
         bytes += more;
@@ -155,16 +169,16 @@ public final class Sessions {
 
     private void putEnd(Session session, long sequence, End end) {
         removeEnd(session, sequence);
-        session.ends = session.ends.put(edit, sequence, end);
+        session.ends = session.ends.put(edit, sequence, new End(toKeep(end.result()), end.tombstone()));
         session.latest = Math.max(session.latest, sequence);
-        countEnd(session, ResultSize.of(end.result()));
+        countEnd(session, size(end.result()));
     }
 
     private void removeEnd(Session session, long sequence) {
         End end = session.ends.get(sequence);
         if (end != null) {
             session.ends = session.ends.remove(edit, sequence);
-            countEnd(session, -ResultSize.of(end.result()));
+            countEnd(session, -size(end.result()));
         }
     }
 
@@ -215,10 +229,7 @@ public final class Sessions {
 
     /** Stores an answer until the client acknowledges it. */
     public void keep(Request request, Result answer) {
-        Session session = editable(request.session());
-        session.answers = session.answers.put(edit, request.sequence(), answer);
-        session.latest = Math.max(session.latest, request.sequence());
-        countAnswer(session, ResultSize.of(answer));
+        putAnswer(editable(request.session()), request.sequence(), answer);
     }
 
     /** Stores the ending of a wait or lease until the client acknowledges it. */
@@ -255,18 +266,68 @@ public final class Sessions {
         }
     }
 
-    /** Restores the mark, answers and endings of a newly opened session from an image. */
+    /** Restores the mark, answers and endings of a session that has none, as from an image. */
     public void restore(long id, long mark, NavigableMap<Long, Result> answers, NavigableMap<Long, End> ends) {
         Session session = editable(id);
         session.mark = mark;
         for (Map.Entry<Long, Result> answer : answers.entrySet()) {
-            session.answers = session.answers.put(edit, answer.getKey(), answer.getValue());
-            session.latest = Math.max(session.latest, answer.getKey());
-            countAnswer(session, ResultSize.of(answer.getValue()));
+            putAnswer(session, answer.getKey(), answer.getValue());
         }
         for (Map.Entry<Long, End> end : ends.entrySet()) {
             putEnd(session, end.getKey(), end.getValue());
         }
+    }
+
+    // ---- the texts of refusals
+
+    /** Whether images and sizes include the texts of stored refusals. If not, see {@link RefusalTexts}. */
+    public boolean textsAreState() {
+        return textsAreState;
+    }
+
+    /** The texts of all stored refusals. */
+    public Set<String> refusalTexts() {
+        Set<String> texts = new TreeSet<>();
+        Consumer<Result> add = result -> {
+            if (result instanceof Result.Refused refused) {
+                texts.add(refused.message());
+            }
+        };
+        for (OrderedMap.Entry<Long, Session> session : sessions) {
+            session.value().answers.forEach(answer -> add.accept(answer.value()));
+            session.value().ends.forEach(end -> add.accept(end.value().result()));
+        }
+        return texts;
+    }
+
+    /** Takes the texts of refusals out of the state. Counts all stored answers and endings again, as an image would. */
+    public void leaveOutTexts() {
+        if (!textsAreState) {
+            return;
+        }
+        textsAreState = false;
+        List<Long> ids = new ArrayList<>();
+        sessions.forEach(session -> ids.add(session.key()));
+        for (long id : ids) {
+            Session session = editable(id);
+            NavigableMap<Long, Result> answers = new TreeMap<>();
+            session.answers.forEach(answer -> answers.put(answer.key(), answer.value()));
+            NavigableMap<Long, End> ends = new TreeMap<>();
+            session.ends.forEach(end -> ends.put(end.key(), end.value()));
+            session.answers = OrderedMap.empty();
+            countAnswer(session, -session.answerBytes);
+            session.ends = OrderedMap.empty();
+            countEnd(session, -session.endBytes);
+            restore(id, session.mark, answers, ends);
+        }
+    }
+
+    private Result toKeep(Result result) {
+        return textsAreState ? result : RefusalTexts.shortened(result);
+    }
+
+    private long size(Result result) {
+        return ResultSize.of(result, textsAreState);
     }
 
     // ---- owned resources

@@ -566,6 +566,7 @@ final class RequestHandlerTest {
 
     @Test
     void theEmptyConditionThatTheFirstReleaseSendsChecksNothing() {
+        log.listener().restored(0, new Machine().found(FeatureLevel.NEWEST).state());
         ann.open();
         assertThat(changesWith(V1.Condition.getDefaultInstance()))
                 .map(request -> ann.call(V1.Call.newBuilder().setRequest(request.toByteString()), true))
@@ -581,13 +582,19 @@ final class RequestHandlerTest {
         V1.Transact transact = V1.Transact.newBuilder().setNamespace("n").build();
         V1.Request.Builder request = V1.Request.newBuilder().setSession(ann.session);
         return List.of(
-                request.setSequence(100).setPut(put.toBuilder().setNamespace("n")).build(),
-                request.setSequence(101).setDelete(delete.toBuilder().setNamespace("n")).build(),
+                request.setSequence(100)
+                        .setPut(put.toBuilder().setNamespace("n"))
+                        .build(),
+                request.setSequence(101)
+                        .setDelete(delete.toBuilder().setNamespace("n"))
+                        .build(),
                 request.setSequence(102)
-                        .setTransact(transact.toBuilder().addThen(V1.Operation.newBuilder().setPut(put)))
+                        .setTransact(transact.toBuilder()
+                                .addThen(V1.Operation.newBuilder().setPut(put)))
                         .build(),
                 request.setSequence(103)
-                        .setTransact(transact.toBuilder().addOtherwise(V1.Operation.newBuilder().setDelete(delete)))
+                        .setTransact(transact.toBuilder()
+                                .addOtherwise(V1.Operation.newBuilder().setDelete(delete)))
                         .build());
     }
 

@@ -10,14 +10,14 @@ public final class KeptBytes {
     private KeptBytes() {}
 
     /** Requires that what a session says it takes is what it takes. */
-    public static void check(Session session) {
+    public static void check(Session session, boolean textsAreState) {
         long answerBytes = 0;
         for (OrderedMap.Entry<Long, Result> answer : session.answers()) {
-            answerBytes += ResultSize.of(answer.value());
+            answerBytes += ResultSize.of(answer.value(), textsAreState);
         }
         long endBytes = 0;
         for (OrderedMap.Entry<Long, Session.End> end : session.ends()) {
-            endBytes += ResultSize.of(end.value().result());
+            endBytes += ResultSize.of(end.value().result(), textsAreState);
         }
         assertThat(session.answerBytes())
                 .as("bytes of the answers of %s", session)
