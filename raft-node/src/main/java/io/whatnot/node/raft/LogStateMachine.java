@@ -69,6 +69,7 @@ final class LogStateMachine extends StateMachineAdapter {
     /** The latest epoch that is on disk, or will be soon. */
     private long epoch;
 
+    private volatile boolean hasKnownLeader;
     private volatile boolean isApplying;
     private volatile long appliedIndex;
     private volatile long snapshotIndex;
@@ -217,6 +218,11 @@ final class LogStateMachine extends StateMachineAdapter {
         }
     }
 
+    /** Whether this node has led or followed since its start. */
+    boolean hasKnownLeader() {
+        return hasKnownLeader;
+    }
+
     private void follow(@Nullable PeerId leader) {
         synchronized (leadership) {
             followed = leader;
@@ -233,6 +239,7 @@ final class LogStateMachine extends StateMachineAdapter {
 
     @Override
     public void onLeaderStart(long term) {
+        hasKnownLeader = true;
         Elections.Unanimous all = elections.won(term);
         LOG.info("This node is the leader in term {}.", term);
         adviseIfLeadersChangeOften(term);
@@ -259,6 +266,7 @@ final class LogStateMachine extends StateMachineAdapter {
 
     @Override
     public void onStartFollowing(LeaderChangeContext context) {
+        hasKnownLeader = true;
         LOG.info("Following {} in term {}.", context.getLeaderId(), context.getTerm());
         adviseIfLeadersChangeOften(context.getTerm());
         follow(context.getLeaderId());
@@ -373,6 +381,7 @@ final class LogStateMachine extends StateMachineAdapter {
             long index = meta.getLastIncludedIndex();
             metadata.noteConfiguration(SnapshotFiles.voters(meta), self);
             listener.restored(index, state);
+            digests.restored(state);
             received.loaded(reader, appliedIndex, index);
             appliedIndex = index;
             snapshotIndex = index;

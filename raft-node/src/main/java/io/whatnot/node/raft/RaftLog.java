@@ -38,6 +38,7 @@ import io.whatnot.node.raft.recovery.Founders;
 import io.whatnot.node.raft.recovery.GossipFounders;
 import io.whatnot.node.raft.recovery.Rejoin;
 import io.whatnot.node.raft.recovery.UnsafeRecovery;
+import io.whatnot.node.raft.transport.FirstReleaseGuard;
 import io.whatnot.node.raft.transport.PeerIds;
 import io.whatnot.node.raft.transport.RaftNodeOptions;
 import io.whatnot.node.raft.transport.RaftRpcClient;
@@ -98,6 +99,7 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     private final SystemScheduler scheduler = new SystemScheduler("whatnot-raft-peers");
 
     private final CommitNotices notices = new CommitNotices(scheduler);
+    private final FirstReleaseGuard guard;
     private final Bootstrap bootstrap;
     private final Rejoin rejoin;
     private final ReplicaDigests digests;
@@ -150,8 +152,11 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
                 options.transport().forNodes(),
                 rpcThreads);
         this.server.handleOnEventLoop(this::isQuick);
+        this.guard =
+                new FirstReleaseGuard(this::votersOrConfiguredNodes, this::hasKnownLeader, scheduler::nanoTime, fatal);
         this.peerRpc.configure(new RaftNodeOptions(options.cluster(), options.node() + " (peers)", null, false)
-                .with(options.transport().toNodes()));
+                .with(options.transport().toNodes())
+                .with(guard));
         OwnLog own = new OwnLog();
         RaftMembership membership = new RaftMembership(options.endpoint(), metadata, lostState, own);
         this.members = new Members(options.self(), options.members(), metadata, peerRpc, scheduler, fatal, membership);
@@ -236,6 +241,15 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
                             + ". Is another node running there? Set listen.raft to a free address of this machine",
                     e);
         }
+    }
+
+    private List<String> votersOrConfiguredNodes() {
+        return elections.knowsVoters() ? metadata.metadata().configuration().all() : members.all();
+    }
+
+    private boolean hasKnownLeader() {
+        LogStateMachine fsm = machine;
+        return fsm != null && fsm.hasKnownLeader();
     }
 
     private void voteAsIfForgotten() {
@@ -358,7 +372,8 @@ public final class RaftLog implements ReplicatedLog, Rejoin.Leading {
     private NodeOptions nodeOptions(LogStateMachine fsm) {
         RaftNodeOptions nodeOptions = new RaftNodeOptions(
                         options.cluster(), options.node(), elections, folder.isOnDisk())
-                .with(options.transport().toNodes());
+                .with(options.transport().toNodes())
+                .with(guard);
         nodeOptions.setFsm(fsm);
         nodeOptions.setNotices(notices);
         // A leader serves nobody until it has applied all entries, so let another node win. If none can, little time is

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * snapshot. Without such a majority, a difference is only logged.
  *
  * <p>A digest costs as much as writing a snapshot, and runs on the snapshot thread. It is skipped if the previous
- * digest is still being computed.
+ * digest is still being computed, and while the state has {@link RestoredTexts}.
  */
 final class ReplicaDigests implements RpcProcessor<DigestNotice> {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaDigests.class);
@@ -73,6 +73,7 @@ final class ReplicaDigests implements RpcProcessor<DigestNotice> {
     private final Map<String, TreeMap<EntryId, ByteString>> told = new TreeMap<>();
 
     private final Supplier<List<String>> members;
+    private volatile RestoredTexts restoredTexts = RestoredTexts.NONE;
 
     /**
      * @param self this node's Raft endpoint
@@ -120,11 +121,20 @@ final class ReplicaDigests implements RpcProcessor<DigestNotice> {
         };
     }
 
+    /** Called when a snapshot has replaced the state. */
+    void restored(State state) {
+        restoredTexts = RestoredTexts.of(state);
+    }
+
     /** Called after an entry is applied, with the resulting state. */
     void applied(long index, long term, State state) {
         if (index % every == 0 && busy.compareAndSet(false, true)) {
+            RestoredTexts texts = restoredTexts;
             executor.execute(() -> {
                 try {
+                    if (texts.areIn(state)) {
+                        return;
+                    }
                     ByteString digest = digest(state, maySleep);
                     others.tell(DigestNotice.newBuilder()
                             .setNode(self)
@@ -197,8 +207,9 @@ final class ReplicaDigests implements RpcProcessor<DigestNotice> {
             long agree = here.values().stream().filter(theirs::equals).count();
             if (agree > nodes / 2) {
                 fatal.stop("after entry " + index + ", the state of this node differs from the equal states of " + agree
-                        + " other nodes, because of a bug or bad memory. Keep this node's log, report the problem,"
-                        + " and start the node again: it gets the state from the leader");
+                        + " other nodes. The cause is a bug, bad memory, or an upgrade that did not follow"
+                        + " docs/compatibility.md; whatnot status shows the versions. Keep this node's log, report the"
+                        + " problem, and start the node again: it gets the state from the leader");
                 return;
             }
         }

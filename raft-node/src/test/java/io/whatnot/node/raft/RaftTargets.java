@@ -125,7 +125,7 @@ public final class RaftTargets {
                 .setHello(RaftMessages.Hello.newBuilder()
                         .setCluster("c")
                         .setNode(node)
-                        .setLane("log"))
+                        .setLane("entries"))
                 .build();
     }
 

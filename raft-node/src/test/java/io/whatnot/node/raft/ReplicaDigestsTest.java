@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.whatnot.core.model.Entry;
+import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.state.Client;
+import io.whatnot.core.state.Machine;
 import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
 import io.whatnot.node.raft.v1.RaftMessages.DigestNotice;
@@ -99,9 +102,57 @@ final class ReplicaDigestsTest {
                 .isNotEmpty()
                 .first()
                 .asString()
-                .contains("after entry 10, the state of this node differs from the equal states of 2 other nodes");
+                .contains("after entry 10, the state of this node differs from the equal states of 2 other nodes")
+                .contains("an upgrade");
         assertThat(stopped.get("a")).isEmpty();
         assertThat(stopped.get("c")).isEmpty();
+    }
+
+    @Test
+    void aNodeComparesNothingWhileItHasTextsFromASnapshotThatTheFirstReleaseMayHaveWritten() {
+        begin("a", "b", "c");
+        Machine machine = new Machine().found(FeatureLevel.NAMESPACE_SETTINGS);
+        Client ann = machine.open("ann");
+        ann.delete("/missing");
+        node("b").restored(machine.state());
+
+        differAt(10, machine.state());
+        assertThat(stopped.get("b")).isEmpty();
+
+        ann.heartbeat(); // acknowledges the refusal
+        differAt(20, machine.state());
+        assertThat(stopped.get("b")).isNotEmpty();
+    }
+
+    @Test
+    void restoredTextsAreNoExcuseAtTheLevelThatLeavesThemOut() {
+        begin("a", "b", "c");
+        Machine machine = new Machine().found(FeatureLevel.NAMESPACE_SETTINGS);
+        machine.open("ann").delete("/missing");
+        node("b").restored(machine.state());
+        machine.open("operator").raiseLevel(FeatureLevel.TWELFTH);
+
+        differAt(10, machine.state());
+
+        assertThat(stopped.get("b")).isNotEmpty();
+    }
+
+    @Test
+    void textsFromASnapshotOfALaterReleaseAreCompared() {
+        begin("a", "b", "c");
+        Machine machine = new Machine().found(FeatureLevel.ACCESS);
+        machine.open("ann").delete("/missing");
+        node("b").restored(machine.state());
+
+        differAt(10, machine.state());
+
+        assertThat(stopped.get("b")).isNotEmpty();
+    }
+
+    private void differAt(long index, State ofB) {
+        List.of("a", "c").forEach(name -> node(name).applied(index, 1, USUAL));
+        node("b").applied(index, 1, ofB);
+        settle();
     }
 
     @Test

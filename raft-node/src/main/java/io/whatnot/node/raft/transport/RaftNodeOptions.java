@@ -14,6 +14,7 @@ public final class RaftNodeOptions extends NodeOptions {
     private final @Nullable VoteInterceptor votes;
     private final boolean logOnDisk;
     private @Nullable CommitNotices notices;
+    private @Nullable FirstReleaseGuard guard;
     private BooleanSupplier readyToLead = () -> true;
     private ChannelCredentials credentials = InsecureChannelCredentials.create();
 
@@ -66,6 +67,17 @@ public final class RaftNodeOptions extends NodeOptions {
     public RaftNodeOptions with(ChannelCredentials credentials) {
         this.credentials = credentials;
         return this;
+    }
+
+    /** Sends requests only to nodes that this guard accepts. */
+    public RaftNodeOptions with(FirstReleaseGuard guard) {
+        this.guard = guard;
+        return this;
+    }
+
+    @Nullable
+    FirstReleaseGuard guard() {
+        return guard;
     }
 
     ChannelCredentials credentials() {

@@ -288,7 +288,9 @@ public final class RaftRpcClient implements RpcClient {
             ManagedChannel channel =
                     channels.computeIfAbsent(connection, absent -> PeerChannels.open(endpoint, mine.credentials()));
             channel.resetConnectBackoff();
-            return RaftStream.open(channel, mine.cluster(), mine.node(), lane);
+            FirstReleaseGuard guard = mine.guard();
+            RaftStream.LevelCheck check = guard == null ? null : answer -> guard.refusal(endpoint, answer);
+            return RaftStream.open(channel, mine.cluster(), mine.node(), lane, check);
         });
     }
 }

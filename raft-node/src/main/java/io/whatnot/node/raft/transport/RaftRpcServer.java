@@ -4,6 +4,9 @@ import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.ConnectionClosedEventListener;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -58,8 +61,14 @@ public final class RaftRpcServer implements RpcServer {
 
     private static final int VOTE_THREADS = 2;
 
-    /** The minimum time between two warnings about nodes of another cluster. */
+    /** The minimum time between two warnings about refused nodes. */
     private static final long STRANGER_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** Only the first release appends this to its name, on the streams for Whatnot's own requests. */
+    private static final String FIRST_RELEASE_SUFFIX = " (aside)";
+
+    /** The lane on which both releases send entries; see {@link FirstReleaseGuard}. */
+    private static final String RELEASES_LOG_LANE = "log";
 
     private final String cluster;
     private final InetSocketAddress address;
@@ -181,6 +190,20 @@ public final class RaftRpcServer implements RpcServer {
         return running != null && !running.isShutdown();
     }
 
+    /** Limits the rate of warnings, because a refused node tries again ten times a second. */
+    private boolean mayWarnOfStranger() {
+        long now = System.nanoTime();
+        long last = strangerNanos.get();
+        return now - last >= STRANGER_NANOS && strangerNanos.compareAndSet(last, now);
+    }
+
+    private static boolean isOfLeaderOrCandidate(Message request) {
+        return request instanceof AppendEntriesRequest
+                || request instanceof InstallSnapshotRequest
+                || request instanceof RequestVoteRequest
+                || request instanceof TimeoutNowRequest;
+    }
+
     /** One stream of another node. */
     private final class Stream implements FrameListener<RaftMessages.Frame>, Connection {
         private final FrameStream<RaftMessages.Frame> stream;
@@ -189,6 +212,7 @@ public final class RaftRpcServer implements RpcServer {
         private String remote = "";
         private String lane = "";
         private boolean greeted;
+        private boolean mayBeFirstRelease;
         private boolean over;
         private volatile boolean failed;
 
@@ -218,10 +242,7 @@ public final class RaftRpcServer implements RpcServer {
         private boolean greet(RaftMessages.Frame frame) {
             if (!frame.hasHello() || !frame.getHello().getCluster().equals(cluster)) {
                 String theirs = frame.getHello().getCluster();
-                long now = System.nanoTime();
-                long last = strangerNanos.get();
-                if (now - last >= STRANGER_NANOS
-                        && strangerNanos.compareAndSet(last, now)) { // it tries ten times a second
+                if (mayWarnOfStranger()) {
                     LOG.warn("refused a node of cluster \"{}\"; this node belongs to \"{}\"", theirs, cluster);
                 }
                 stream.fail(new StreamFailure(
@@ -230,7 +251,15 @@ public final class RaftRpcServer implements RpcServer {
             }
             remote = frame.getHello().getNode();
             lane = frame.getHello().getLane();
+            if (remote.endsWith(FIRST_RELEASE_SUFFIX)) {
+                if (mayWarnOfStranger()) {
+                    LOG.warn("refused a node that runs the first release. {}", FirstReleaseGuard.RULE);
+                }
+                fail(StreamFailure.Kind.REFUSED, FirstReleaseGuard.RULE);
+                return false;
+            }
             greeted = true;
+            mayBeFirstRelease = lane.equals(RELEASES_LOG_LANE);
             Stream old = streams.put(lane + " of " + remote, this);
             if (old != null) {
                 old.close();
@@ -252,6 +281,18 @@ public final class RaftRpcServer implements RpcServer {
             if (processor == null) {
                 fail(StreamFailure.Kind.PROTOCOL, "no handler for " + envelope.getType());
                 return;
+            }
+            if (mayBeFirstRelease && isOfLeaderOrCandidate(request)) {
+                // The latest release sends heartbeats and votes on their own lane; the first release never opens it.
+                // A leader of the latest release that is refused here tries again after its first heartbeat.
+                if (!streams.containsKey(RaftStream.VOTE_LANE + " of " + remote)) {
+                    fail(
+                            StreamFailure.Kind.REFUSED,
+                            "no heartbeat has come on the lane for votes yet. If this lasts: "
+                                    + FirstReleaseGuard.RULE);
+                    return;
+                }
+                mayBeFirstRelease = false;
             }
             dispatch(processor, request, envelope.getId());
         }

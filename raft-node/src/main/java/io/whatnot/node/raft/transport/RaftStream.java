@@ -22,11 +22,16 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
     /** The lane for heartbeats and votes, which must not queue behind entries and snapshots. */
     static final String VOTE_LANE = "vote";
 
-    static final String LOG_LANE = "log";
+    /** The lane for entries and all other requests. Its name tells this version from the releases, which use "log". */
+    static final String LOG_LANE = "entries";
+
     static final String FILE_LANE = "file";
 
     /** The id of a request that wants no response. */
     public static final long ONE_WAY = 0;
+
+    /** The id of the request for the other node's level. The ids of other requests count up from 1. */
+    private static final long LEVEL_REQUEST = Long.MAX_VALUE;
 
     /** The stream fails if more than this many bytes are unsent, so that they don't pile up. */
     private static final long UNSENT_BYTES_MAX = 64L << 20;
@@ -34,6 +39,13 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
     /** Receives the response to a request, or the reason why there is none. */
     public interface ResponseHandler {
         void complete(@Nullable Object result, @Nullable Throwable failure);
+    }
+
+    /** Judges the other node by its answer to a request for its level. */
+    interface LevelCheck {
+        /** Returns why the node gets no requests; null if it may get them. */
+        @Nullable
+        String refusal(RaftMessages.LevelResponse answer);
     }
 
     private record Pending(ResponseHandler answer, long deadlineNanos) {}
@@ -44,18 +56,20 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
     private @Nullable Outbox<RaftMessages.Message, RaftMessages.Frame> outbox;
     private volatile boolean broken;
 
-    private RaftStream() {}
+    private final @Nullable LevelCheck check;
+    /** Until the check has accepted the other node, requests stay in the outbox. */
+    private volatile boolean accepted;
 
-    static RaftStream open(ManagedChannel channel, String cluster, String node, String lane) {
-        RaftStream opened = new RaftStream();
+    private RaftStream(@Nullable LevelCheck check) {
+        this.check = check;
+        this.accepted = check == null;
+    }
+
+    static RaftStream open(
+            ManagedChannel channel, String cluster, String node, String lane, @Nullable LevelCheck check) {
+        RaftStream opened = new RaftStream(check);
         FrameStream<RaftMessages.Frame> stream =
                 GrpcStreams.client(RaftGrpc.newStub(channel)::exchange, opened, PeerChannels::callingLoop);
-        stream.send(RaftMessages.Frame.newBuilder()
-                .setHello(RaftMessages.Hello.newBuilder()
-                        .setCluster(cluster)
-                        .setNode(node)
-                        .setLane(lane))
-                .build());
         opened.stream = stream;
         opened.outbox = new Outbox<>(
                 stream,
@@ -63,6 +77,16 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
                         RaftMessages.Frame.newBuilder().addAllMessages(messages).build(),
                 RaftMessages.Message::getSerializedSize,
                 64);
+        RaftMessages.Frame.Builder first = RaftMessages.Frame.newBuilder()
+                .setHello(RaftMessages.Hello.newBuilder()
+                        .setCluster(cluster)
+                        .setNode(node)
+                        .setLane(lane));
+        if (check != null) {
+            first.addMessages(
+                    RaftMessageCodec.encode(LEVEL_REQUEST, false, RaftMessages.LevelRequest.getDefaultInstance()));
+        }
+        stream.send(first.build());
         return opened;
     }
 
@@ -90,7 +114,8 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
         if (to == null) {
             throw new IllegalStateException("not open");
         }
-        to.add(RaftMessageCodec.encode(id, false, request));
+        to.queue(RaftMessageCodec.encode(id, false, request));
+        ready();
         if (to.bytes() > UNSENT_BYTES_MAX) {
             fail("the other node does not read its data");
         }
@@ -129,6 +154,10 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
     @Override
     public void frame(RaftMessages.Frame frame) {
         for (RaftMessages.Message message : frame.getMessagesList()) {
+            if (check != null && message.getId() == LEVEL_REQUEST) {
+                judge(check, message);
+                continue;
+            }
             Pending waiting = calls.take(message.getId());
             if (waiting == null) {
                 continue;
@@ -141,10 +170,25 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
         }
     }
 
+    private void judge(LevelCheck by, RaftMessages.Message answer) {
+        String refusal;
+        try {
+            refusal = by.refusal(RaftMessages.LevelResponse.parseFrom(answer.getBody()));
+        } catch (InvalidProtocolBufferException e) {
+            refusal = "the other node's feature level can't be read: " + e.getMessage();
+        }
+        if (refusal == null) {
+            accepted = true;
+            ready();
+        } else {
+            fail(refusal);
+        }
+    }
+
     @Override
     public void ready() {
         Outbox<RaftMessages.Message, RaftMessages.Frame> to = outbox;
-        if (to != null) {
+        if (accepted && to != null) {
             to.send();
         }
     }
