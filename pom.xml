@@ -30,6 +30,7 @@
     <module>client-sdk/spring</module>
     <module>client-sdk/cli</module>
     <module>client-sdk/samples</module>
+    <module>client-sdk/api-check</module>
     <module>conf/package</module>
   </modules>
 
@@ -146,6 +147,15 @@
           <configuration>
             <archive><manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest></archive>
           </configuration>
+          <executions>
+            <execution>
+              <!-- Only the main jar is a module: a jar of tests has the same packages. -->
+              <id>default-jar</id>
+              <configuration>
+                <archive><manifestEntries><Automatic-Module-Name>${module.name}</Automatic-Module-Name></manifestEntries></archive>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-source-plugin</artifactId>

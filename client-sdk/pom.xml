@@ -11,6 +11,7 @@
   <description>The Java API: namespaces, leases and watches, against a cluster or within one process.</description>
 
   <properties>
+    <module.name>io.whatnot.client</module.name>
     <!-- The random tests create much garbage; this collector is faster for them. -->
     <test.collector>-XX:+UseParallelGC -Xmn256m</test.collector>
   </properties>

@@ -10,6 +10,7 @@
   <name>Whatnot core</name>
   <description>The model, the protocol, the replicated state machine and the engine around it.</description>
   <properties>
+    <module.name>io.whatnot.core</module.name>
     <!-- The random tests create much garbage; this collector is faster for them. -->
     <test.collector>-XX:+UseParallelGC -Xmn256m</test.collector>
     <!-- how much was tried at random is to be seen; what the tests provoke is logged to target/test.log -->

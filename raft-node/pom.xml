@@ -10,6 +10,10 @@
   <name>Whatnot node</name>
   <description>A node of a cluster: the engine over JRaft, behind gRPC.</description>
 
+  <properties>
+    <module.name>io.whatnot.node</module.name>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-core</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>

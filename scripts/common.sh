@@ -65,7 +65,7 @@ build_programs() {
   ! is_there || return 0 # another process has built them while we waited
   # Delete old versions. Don't overwrite jars: running nodes still have them open.
   rm -rf "$root"/raft-node/target/{lib,*.jar} "$root"/client-sdk/{cli,samples}/target/{lib,*.jar}
-  build built package -pl '!conf/package' # its archive takes long, and no script uses it
+  build built package -pl '!conf/package,!client-sdk/api-check' # they take long, and contain no program
 }
 
 # Builds the programs if they are missing or out of date. With WHATNOT_CLASS_PATH it builds nothing, and uses the programs there.

@@ -11,6 +11,10 @@
   <name>Whatnot command line</name>
   <description>A cluster from a terminal: look, write, lock, watch, measure.</description>
 
+  <properties>
+    <module.name>io.whatnot.cli</module.name>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-client-sdk</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>

@@ -11,6 +11,10 @@
   <name>Whatnot values in Hessian</name>
   <description>Java objects as values of elements, written and read by Hessian; of registered types alone.</description>
 
+  <properties>
+    <module.name>io.whatnot.hessian</module.name>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-client-sdk</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>

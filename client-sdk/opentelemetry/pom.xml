@@ -11,6 +11,10 @@
   <name>Whatnot for OpenTelemetry</name>
   <description>Traces of requests, from an application through the nodes and back, with OpenTelemetry.</description>
 
+  <properties>
+    <module.name>io.whatnot.opentelemetry</module.name>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-core</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>

@@ -11,6 +11,10 @@
   <name>Whatnot samples</name>
   <description>Small real applications; the quickstart's indexer of a directory tree is one.</description>
 
+  <properties>
+    <module.name>io.whatnot.samples</module.name>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-client-sdk</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>

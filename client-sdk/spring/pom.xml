@@ -12,6 +12,7 @@
   <description>A client by properties, its health and metrics, and locks for Spring Integration and ShedLock.</description>
 
   <properties>
+    <module.name>io.whatnot.spring</module.name>
     <!-- The oldest that is supported. client-sdk/samples/check runs an application with this and with the newest. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>

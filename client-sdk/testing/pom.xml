@@ -11,6 +11,10 @@
   <name>Whatnot for tests</name>
   <description>A cluster within a test's process: many clients, faults, and time that the test moves.</description>
 
+  <properties>
+    <module.name>io.whatnot.testing</module.name>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-client-sdk</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>

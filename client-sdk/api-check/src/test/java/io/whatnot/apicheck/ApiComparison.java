@@ -1,0 +1,163 @@
+package io.whatnot.apicheck;
+
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.filter.ClassFilter;
+import japicmp.model.JApiBehavior;
+import japicmp.model.JApiClass;
+import japicmp.model.JApiCompatibility;
+import japicmp.model.JApiCompatibilityChange;
+import japicmp.model.JApiCompatibilityChangeType;
+import japicmp.model.JApiParameter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javassist.CtClass;
+import javassist.CtMethod;
+import javassist.Modifier;
+
+/** The program behind scripts/check-api: lists the changes that break programs of a release, at link time or at compile time. */
+final class ApiComparison {
+    private final Surface release;
+    private final Surface today;
+    private final SortedSet<String> breaks = new TreeSet<>();
+
+    private ApiComparison(Surface release, Surface today) {
+        this.release = release;
+        this.today = today;
+    }
+
+    /** The arguments are built checkouts: today's, and then those of the releases. */
+    public static void main(String[] checkouts) {
+        List<Path> today = Jars.of(Path.of(checkouts[0]));
+        boolean isBroken = false;
+        for (String checkout : List.of(checkouts).subList(1, checkouts.length)) {
+            Path release = Path.of(checkout);
+            Set<String> breaks = breaks(Jars.of(release), today);
+            if (breaks.isEmpty()) {
+                System.out.println("The API of the release " + release.getFileName() + " is complete.");
+            } else {
+                isBroken = true;
+                System.err.println("These changes break programs of the release " + release.getFileName() + ":");
+                breaks.forEach(each -> System.err.println("  " + each));
+            }
+        }
+        if (isBroken) {
+            System.err.println(
+                    "Keep each old member beside the new one, and give each new method of an interface a default."
+                            + " See docs/compatibility.md.");
+            System.exit(1);
+        }
+    }
+
+    static Set<String> breaks(List<Path> releaseJars, List<Path> todaysJars) {
+        ApiComparison comparison = new ApiComparison(new Surface(releaseJars), new Surface(todaysJars));
+        comparison.compareTypes();
+        for (JApiClass type : comparison.japicmp(releaseJars, todaysJars)) {
+            comparison.collect(type);
+            type.getNewClass()
+                    .ifPresent(now -> comparison.compareInheritedMethods(
+                            type.getOldClass().orElseThrow(), now));
+        }
+        return comparison.breaks;
+    }
+
+    /** japicmp knows neither our marks nor sealed types. */
+    private void compareTypes() {
+        Set<String> api = today.api();
+        for (String type : release.api()) {
+            if (today.contains(type) && !api.contains(type)) {
+                breaks.add(type + ": was API, and is internal now");
+            } else if (today.contains(type) && release.isOpen(type) && !today.isOpen(type)) {
+                breaks.add(type + ": is sealed or final now");
+            }
+        }
+    }
+
+    /** japicmp overlooks the abstract methods of a new supertype, such as those of AutoCloseable. */
+    private void compareInheritedMethods(CtClass then, CtClass now) {
+        if (release.isOpen(then.getName()) && Modifier.isAbstract(now.getModifiers())) {
+            Set<String> known =
+                    abstractMethods(then).map(ApiComparison::signature).collect(Collectors.toSet());
+            abstractMethods(now)
+                    .filter(method -> !method.getDeclaringClass().equals(now) && !known.contains(signature(method)))
+                    .forEach(method ->
+                            breaks.add(now.getName() + ": inherits the abstract method " + method.getLongName()));
+        }
+    }
+
+    private static Stream<CtMethod> abstractMethods(CtClass type) {
+        return Stream.of(type.getMethods()).filter(method -> Modifier.isAbstract(method.getModifiers()));
+    }
+
+    private static String signature(CtMethod method) {
+        return method.getName() + method.getSignature();
+    }
+
+    private List<JApiClass> japicmp(List<Path> releaseJars, List<Path> todaysJars) {
+        Set<String> api = release.api();
+        JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
+        options.getFilters().getIncludes().add((ClassFilter) type -> api.contains(type.getName()));
+        options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
+        options.setOldClassPath(releaseJars.stream().map(Path::toString).toList());
+        options.setNewClassPath(todaysJars.stream().map(Path::toString).toList());
+        // Optional libraries, such as Spring, are not on the class path.
+        options.getIgnoreMissingClasses().setIgnoreAllMissingClasses(true);
+        List<JApiClass> compared =
+                new JarArchiveComparator(options).compare(archives(releaseJars), archives(todaysJars));
+        if (api.isEmpty() || compared.size() != api.size()) {
+            throw new IllegalStateException(
+                    "japicmp compared " + compared.size() + " types, but the API has " + api.size());
+        }
+        return compared;
+    }
+
+    private static List<JApiCmpArchive> archives(List<Path> jars) {
+        return jars.stream().map(jar -> new JApiCmpArchive(jar.toFile(), "")).toList();
+    }
+
+    private void collect(JApiClass type) {
+        String name = type.getFullyQualifiedName();
+        collect(name, "", type);
+        collect(name, "", type.getSuperclass());
+        type.getInterfaces().forEach(each -> collect(name, " as " + each.getFullyQualifiedName(), each));
+        type.getFields().forEach(field -> collect(name, "." + field.getName(), field));
+        type.getConstructors().forEach(constructor -> collect(name, "", constructor, constructor));
+        type.getMethods().forEach(method -> {
+            collect(name, "." + method.getName(), method, method);
+            collect(name, "." + method.getName(), method, method.getReturnType());
+        });
+    }
+
+    private void collect(String type, String name, JApiBehavior behavior, JApiCompatibility part) {
+        String member = behavior.getParameters().stream()
+                .map(JApiParameter::getType)
+                .collect(Collectors.joining(", ", name + "(", ")"));
+        collect(type, member, part);
+        behavior.getParameters().forEach(parameter -> collect(type, member, parameter));
+    }
+
+    private void collect(String type, String member, JApiCompatibility part) {
+        for (JApiCompatibilityChange change : part.getCompatibilityChanges()) {
+            if (!(change.isBinaryCompatible() && change.isSourceCompatible()) && !isHarmless(type, change.getType())) {
+                breaks.add(type + member + ": " + change.getType());
+            }
+        }
+    }
+
+    /** Changes that japicmp reports although they break no program. */
+    private boolean isHarmless(String type, JApiCompatibilityChangeType change) {
+        return switch (change) {
+            // They clash only with a default of the same signature in an interface of the user.
+            case METHOD_NEW_DEFAULT, METHOD_ABSTRACT_NOW_DEFAULT -> true;
+            // Users can't implement a sealed interface.
+            case METHOD_ADDED_TO_INTERFACE -> !release.isOpen(type);
+            default -> false;
+        };
+    }
+}
