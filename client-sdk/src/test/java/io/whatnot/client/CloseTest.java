@@ -10,9 +10,7 @@ import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.model.WatchEvent;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.whatnot.core.testing.FreePorts;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -198,7 +196,7 @@ final class CloseTest {
         Set<Thread> before = threads();
         NamespaceManager client = NamespaceManager.builder()
                 .requestTimeout(Duration.ofMillis(300))
-                .connect("127.0.0.1:" + closedPort());
+                .connect("127.0.0.1:" + FreePorts.port("127.0.0.1"));
         CompletableFuture<?> put = client.namespace("shop").putAsync("/x", Value.of("1"), Put.with());
         CompletableFuture<?> started =
                 client.namespace("shop").watch("/x").start((at, events) -> {}).started();
@@ -207,13 +205,6 @@ final class CloseTest {
         assertRefused(started);
         await().atMost(Duration.ofSeconds(20))
                 .untilAsserted(() -> assertThat(newThreads(before)).isEmpty());
-    }
-
-    /** A port that nobody listens at: the system has just chosen it. */
-    private static int closedPort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private static Set<Thread> threads() {

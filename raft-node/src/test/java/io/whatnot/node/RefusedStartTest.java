@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.whatnot.core.embedded.EmbeddedNode;
+import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.TrialAuthority;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,9 +41,7 @@ final class RefusedStartTest {
         settings.put("cluster", "shop");
         settings.put("data", folder.resolve("data").toString());
         for (String listen : List.of("listen.client", "listen.raft", "listen.http")) {
-            try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                settings.put(listen, "127.0.0.1:" + socket.getLocalPort());
-            }
+            settings.put(listen, FreePorts.endpoint());
         }
         settings.put("node", "n1");
         settings.put("nodes", "n1=" + settings.get("listen.client") + "/" + settings.get("listen.raft"));

@@ -17,6 +17,7 @@ import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -792,7 +793,7 @@ final class CommandsTest {
 
     @Test
     void everyCommandTellsInBoundedTimeThatTheClusterCannotBeReached() throws Exception {
-        String nobody = SmallCluster.freeEndpoints(1).get(0);
+        String nobody = FreePorts.endpoints(1).get(0);
         List<CompletableFuture<Ran>> running = new ArrayList<>();
         List<List<String>> commands = List.of(
                 List.of("get", "/a"),

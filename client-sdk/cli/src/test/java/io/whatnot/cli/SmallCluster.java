@@ -1,10 +1,9 @@
 package io.whatnot.cli;
 
+import io.whatnot.core.testing.FreePorts;
 import io.whatnot.node.WhatnotNode;
 import io.whatnot.node.config.NodeConfig;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +21,7 @@ final class SmallCluster implements AutoCloseable {
 
     SmallCluster(Path folder, int size, NodeConfig.@Nullable Tls tls, NodeConfig.@Nullable Access access)
             throws IOException {
-        List<String> endpoints = freeEndpoints(2 * size);
+        List<String> endpoints = FreePorts.endpoints(2 * size);
         for (int i = 0; i < size; i++) {
             members.add(new NodeConfig.Member("n" + (i + 1), endpoints.get(2 * i), endpoints.get(2 * i + 1)));
         }
@@ -57,24 +56,6 @@ final class SmallCluster implements AutoCloseable {
 
     String endpoints() {
         return members.stream().map(NodeConfig.Member::client).collect(Collectors.joining(","));
-    }
-
-    /** Endpoints that nobody listens at. */
-    static List<String> freeEndpoints(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        List<String> endpoints = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                sockets.add(socket);
-                endpoints.add("127.0.0.1:" + socket.getLocalPort());
-            }
-        } finally {
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
-        }
-        return endpoints;
     }
 
     @Override

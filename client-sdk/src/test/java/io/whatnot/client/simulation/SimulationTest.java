@@ -3,6 +3,7 @@ package io.whatnot.client.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.testing.Seeds;
+import io.whatnot.core.testing.TestSize;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -17,8 +18,8 @@ import org.junit.jupiter.api.TestInfo;
 
 /** Everything above Raft, on one thread, under faults: {@code scripts/simulate} runs more of it. */
 final class SimulationTest {
-    private static final int SEEDS = Integer.getInteger("simulation.seeds", 20);
-    private static final int SEEDS_IN_ANOTHER_JVM = Math.min(SEEDS, Integer.getInteger("simulation.again", 20));
+    private static final int SEEDS = TestSize.of("simulation.seeds", 3, 20);
+    private static final int SEEDS_IN_ANOTHER_JVM = Math.min(SEEDS, TestSize.of("simulation.again", 1, 20));
     private static final int STEPS = Integer.getInteger("simulation.steps", 2_000);
 
     @Test

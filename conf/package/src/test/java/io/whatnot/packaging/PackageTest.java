@@ -3,9 +3,8 @@ package io.whatnot.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.whatnot.core.testing.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -68,7 +67,7 @@ final class PackageTest {
     void aNodeStartsBecomesReadyGrantsALockAndStopsWhenItIsTold() throws Exception {
         // By a link in another folder, as in /usr/local/bin.
         Path launcher = Files.createSymbolicLink(folder.resolve("node"), program("whatnot-node"));
-        List<String> endpoints = freeEndpoints(3);
+        List<String> endpoints = FreePorts.endpoints(3);
         Path output = folder.resolve("output");
         Process node = process(
                         SMALL,
@@ -302,23 +301,5 @@ final class PackageTest {
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().putAll(environment);
         return builder;
-    }
-
-    /** Endpoints that nobody listens at. */
-    private static List<String> freeEndpoints(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        List<String> endpoints = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                sockets.add(socket);
-                endpoints.add("127.0.0.1:" + socket.getLocalPort());
-            }
-        } finally {
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
-        }
-        return endpoints;
     }
 }

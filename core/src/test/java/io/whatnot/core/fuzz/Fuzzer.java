@@ -1,5 +1,6 @@
 package io.whatnot.core.fuzz;
 
+import io.whatnot.core.testing.TestSize;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -8,7 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
 /**
- * The short fuzzing of every build: all seeds as they are, then altered ones for {@code -Dfuzz.millis} (1,000) a target,
+ * The short fuzzing of every build: all seeds as they are, then {@code -Dfuzz.inputs} altered ones for each target,
  * drawn from {@code -Dfuzz.seed}. It is not guided by what code it reaches; scripts/fuzz, for long, is.
  */
 public final class Fuzzer {
@@ -33,14 +34,12 @@ public final class Fuzzer {
         }
         List<byte[]> seeds = Corpus.of(name);
         seeds.forEach(seed -> take(name, limited, seed));
-        Supplier<byte[]> inputs = new Mutator(Long.getLong("fuzz.seed", System.nanoTime()), seeds)::next;
-        long end = System.nanoTime() + Long.getLong("fuzz.millis", 1_000) * 1_000_000;
-        long taken = 0;
-        while (System.nanoTime() < end) {
+        Supplier<byte[]> inputs = new Mutator(TestSize.seed("fuzz.seed"), seeds)::next;
+        int altered = TestSize.of("fuzz.inputs", 200, 5_000);
+        for (int i = 0; i < altered; i++) {
             take(name, limited, inputs.get());
-            taken++;
         }
-        System.out.println("fuzz " + name + ": " + seeds.size() + " seeds, " + taken + " altered");
+        System.out.println("fuzz " + name + ": " + seeds.size() + " seeds, " + altered + " altered");
     }
 
     private static void take(String name, FuzzTarget target, byte[] input) {

@@ -15,6 +15,7 @@ import io.whatnot.core.testing.ReferenceModel;
 import io.whatnot.core.testing.Seeds;
 import io.whatnot.core.testing.StateComparison;
 import io.whatnot.core.testing.Steps;
+import io.whatnot.core.testing.TestSize;
 import io.whatnot.core.testing.Workload;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -36,7 +37,7 @@ class ModelTest {
 
     @Test
     void theStateMachineDoesWhatTheSpecificationSays(TestInfo test) {
-        long wanted = Long.getLong("model.commands", 1_000_000);
+        long wanted = TestSize.of("model.commands", 50_000, 1_000_000);
         Seeds.of(test).runWhile(begun -> commands.get() < wanted, this::run);
         System.out.println(commands + " commands");
     }

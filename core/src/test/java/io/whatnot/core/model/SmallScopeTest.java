@@ -15,6 +15,7 @@ import io.whatnot.core.testing.Invariants;
 import io.whatnot.core.testing.Limits;
 import io.whatnot.core.testing.ReferenceModel;
 import io.whatnot.core.testing.StateComparison;
+import io.whatnot.core.testing.TestSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * is told. With {@code -Dsmallscope.depth=…} for longer ones.
  */
 class SmallScopeTest {
-    private static final int DEPTH = Integer.getInteger("smallscope.depth", 5);
+    private static final int DEPTH = TestSize.of("smallscope.depth", 4, 5);
     private static final AtomicLong SEQUENCES = new AtomicLong();
 
     @ParameterizedTest

@@ -9,6 +9,7 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.FreePorts;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,25 +124,17 @@ final class ConsoleTest {
     }
 
     @Test
-    void aPutIsSeenWithinASecond() throws Exception {
+    void aPutIsPushedToThePage() throws Exception {
         Namespace namespace = manager.namespace("live");
         namespace.put("/jobs/1", Value.of("old"));
         open(0, "tree/live/jobs");
         awaitText(".rows", "jobs", "1", "old");
 
-        Duration fastest = SOON; // of three, for the machine may be busy with something else
-        for (int i = 2; i < 5; i++) {
-            String text = "brand new " + i;
-            long before = System.nanoTime();
-            namespace.put("/jobs/" + i, Value.of(text));
-            await().atMost(SOON)
-                    .pollInterval(Duration.ofMillis(20))
-                    .until(() -> text(".rows").contains(text));
-            Duration taken = Duration.ofNanos(System.nanoTime() - before);
-            fastest = taken.compareTo(fastest) < 0 ? taken : fastest;
-        }
+        // Without its timers the page can't poll.
+        browser.executeScript("for (let id = setInterval(() => {}); id > 0; id--) clearInterval(id)");
+        namespace.put("/jobs/2", Value.of("brand new"));
 
-        assertThat(fastest).isLessThan(Duration.ofSeconds(1));
+        awaitText(".rows", "brand new");
     }
 
     @Test

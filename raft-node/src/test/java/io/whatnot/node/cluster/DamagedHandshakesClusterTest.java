@@ -7,6 +7,8 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Tls;
 import io.whatnot.core.fuzz.Corpus;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.TestSize;
 import io.whatnot.core.wire.TrialAuthority;
 import java.io.IOException;
 import java.net.Socket;
@@ -22,11 +24,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Fuzzes the TLS handshake at all ports of a running node. {@code -Dhandshakes.seconds=300} runs it for longer. */
+/** Fuzzes the TLS handshake at all ports of a running node. {@code -Dhandshakes.rounds=1000} runs it for longer. */
 @Tag("cluster")
 @Timeout(900)
 final class DamagedHandshakesClusterTest {
-    private static final Duration FUZZING = Duration.ofSeconds(Long.getLong("handshakes.seconds", 2));
+    private static final int ROUNDS = TestSize.of("handshakes.rounds", 8, 40);
 
     @TempDir
     Path folder;
@@ -75,9 +77,7 @@ final class DamagedHandshakesClusterTest {
     private static void fuzz(List<String> endpoints) throws IOException {
         List<byte[]> seeds = Corpus.of("tls-handshake");
         Random random = new Random(1);
-        long begun = System.nanoTime();
-        int round = 0;
-        do {
+        for (int round = 0; round < ROUNDS; round++) {
             for (byte[] seed : seeds) {
                 byte[] input = seed.clone();
                 for (int i = 0; i < round % 8; i++) {
@@ -87,9 +87,8 @@ final class DamagedHandshakesClusterTest {
                     sendAndAwaitClose(endpoint, input);
                 }
             }
-            round++;
-        } while (System.nanoTime() - begun < FUZZING.toNanos());
-        System.out.println("handshakes sent: " + round * seeds.size() * endpoints.size());
+        }
+        System.out.println("handshakes sent: " + ROUNDS * seeds.size() * endpoints.size());
     }
 
     private static void sendAndAwaitClose(String endpoint, byte[] input) throws IOException {

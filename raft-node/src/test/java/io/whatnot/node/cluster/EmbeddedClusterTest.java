@@ -20,6 +20,7 @@ import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.wire.TrialAuthority;
 import java.io.IOException;
 import java.io.UncheckedIOException;

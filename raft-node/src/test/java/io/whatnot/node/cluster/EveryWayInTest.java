@@ -25,6 +25,7 @@ import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.model.WatchEvent;
+import io.whatnot.core.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

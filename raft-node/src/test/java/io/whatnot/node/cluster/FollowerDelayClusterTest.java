@@ -1,14 +1,13 @@
 package io.whatnot.node.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.FreePorts;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,33 +19,29 @@ import org.junit.jupiter.api.io.TempDir;
 final class FollowerDelayClusterTest {
     private static final int CHANGES = 15;
 
+    /** A leader sends ten heartbeats in this time, so this test sees none. */
+    private static final int ELECTION_MILLIS = 3_600_000;
+
     @Test
     void followersApplyASingleChangeLongBeforeTheNextHeartbeat(@TempDir Path folder) throws Exception {
-        try (TestCluster cluster = TestCluster.of(folder, 3)) {
-            cluster.electionTimeout(4_000);
+        // A single founder leads at once. Three would wait for the election time-out.
+        try (TestCluster cluster = TestCluster.at(folder, 1, FreePorts.endpoints(6))) {
+            cluster.electionTimeout(ELECTION_MILLIS);
             cluster.startAll();
-            int leader = cluster.awaitLeader();
-            List<Long> delays = new ArrayList<>();
-            try (NamespaceManager client = NamespaceManager.connect(cluster.endpoint(leader))) {
+            // The heartbeats of a session are entries, and each entry tells followers about the one before.
+            try (NamespaceManager client =
+                    NamespaceManager.builder().sessionTtl(Duration.ofMinutes(5)).connect(cluster.endpoint(0))) {
+                client.admin().addMember(cluster.raft(1));
+                client.admin().addMember(cluster.raft(2));
                 Namespace namespace = client.namespace("shop");
-                namespace.put("/a", Value.of("first"));
                 for (int i = 0; i < CHANGES; i++) {
-                    TimeUnit.MILLISECONDS.sleep(20);
-                    namespace.put("/a", Value.of("x" + i));
-                    long revision = cluster.node(leader).engine().state().revision();
-                    long begin = System.nanoTime();
-                    for (int node = 0; node < 3; node++) {
-                        while (cluster.node(node).engine().state().revision() < revision) {
-                            TimeUnit.MICROSECONDS.sleep(200);
-                        }
-                    }
-                    delays.add(TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - begin));
+                    long revision =
+                            namespace.put("/a", Value.of("x" + i)).revision().value();
+
+                    await().until(() -> cluster.running().stream()
+                            .allMatch(node -> node.engine().state().revision() >= revision));
                 }
             }
-            // Heartbeats are 400 ms apart. With them alone the median is about 200 ms.
-            assertThat(delays.stream().sorted().toList().get(CHANGES / 2))
-                    .as("the median in µs of %s", delays)
-                    .isLessThan(80_000);
         }
     }
 }

@@ -11,6 +11,7 @@ import io.whatnot.client.Put;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.wire.Endpoints;
 import java.io.BufferedReader;
 import java.io.IOException;

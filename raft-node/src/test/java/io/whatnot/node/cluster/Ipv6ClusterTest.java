@@ -9,6 +9,7 @@ import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.FreePorts;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Path;

@@ -7,6 +7,7 @@ import io.grpc.util.AdvancedTlsX509TrustManager;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Tls;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.wire.TrialAuthority;
 import io.whatnot.node.config.NodeConfig;
 import java.net.URI;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.node.net.PeerChannels;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.whatnot.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.core.testing.FreePorts;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.lang.reflect.InvocationTargetException;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.state.ImageWriter;
+import io.whatnot.core.testing.FreePorts;
 import io.whatnot.node.WhatnotNode;
 import io.whatnot.node.config.NodeConfig;
 import java.io.ByteArrayOutputStream;

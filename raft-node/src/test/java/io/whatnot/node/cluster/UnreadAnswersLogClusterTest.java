@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.wire.Endpoints;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -1,11 +1,13 @@
 package io.whatnot.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.protocol.v1.V1;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,8 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class WorkPerCommandClusterTest {
     private static final int WORKERS = 64;
-    private static final long WARM_UP_SECONDS = 6;
-    private static final long SECONDS = 4;
+    private static final long COMMANDS = 50_000;
 
     private volatile boolean over;
 
@@ -38,10 +39,8 @@ final class WorkPerCommandClusterTest {
                 for (int worker = 0; worker < WORKERS; worker++) {
                     workers.add(lockAgainAndAgain(namespace, "/worker-" + worker));
                 }
-                TimeUnit.SECONDS.sleep(WARM_UP_SECONDS);
-                V1.StatusReply before = cluster.status(leader).orElseThrow();
-                TimeUnit.SECONDS.sleep(SECONDS);
-                V1.StatusReply after = cluster.status(leader).orElseThrow();
+                V1.StatusReply before = statusAfter(COMMANDS, cluster, leader);
+                V1.StatusReply after = statusAfter(2 * COMMANDS, cluster, leader);
                 over = true;
                 CompletableFuture.allOf(workers.toArray(CompletableFuture[]::new))
                         .get(30, TimeUnit.SECONDS);
@@ -62,6 +61,11 @@ final class WorkPerCommandClusterTest {
                         .isLessThan(2);
             }
         }
+    }
+
+    private static V1.StatusReply statusAfter(long commands, ProcessCluster cluster, int node) {
+        await().pollInterval(Duration.ofMillis(500)).until(() -> cluster.counter(node, "requests_applied") >= commands);
+        return cluster.status(node).orElseThrow();
     }
 
     private CompletableFuture<Void> lockAgainAndAgain(Namespace namespace, String path) {

@@ -11,11 +11,10 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.whatnot.core.testing.FreePorts;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -84,15 +83,9 @@ final class FaultyNetwork implements AutoCloseable {
     private int[] freePorts() throws IOException {
         int[] ports = new int[nodes];
         for (int node = 0; node < nodes; node++) {
-            ports[node] = freePort(node);
+            ports[node] = FreePorts.port(address(node));
         }
         return ports;
-    }
-
-    private int freePort(int node) throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(address(node)))) {
-            return socket.getLocalPort();
-        }
     }
 
     private void listen() throws BindException {
@@ -120,8 +113,8 @@ final class FaultyNetwork implements AutoCloseable {
      */
     void moveToOtherPorts(int node) throws IOException {
         for (int attempt = 0; attempt < 10; attempt++) {
-            clientPorts[node] = freePort(node);
-            raftPorts[node] = freePort(node);
+            clientPorts[node] = FreePorts.port(address(node));
+            raftPorts[node] = FreePorts.port(address(node));
             try {
                 listen(node);
                 return;

@@ -18,6 +18,7 @@ import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
+import io.whatnot.core.testing.FreePorts;
 import io.whatnot.node.net.NodeTransport;
 import io.whatnot.node.raft.log.MetadataFile;
 import io.whatnot.node.raft.log.RaftMetadata;
@@ -117,9 +118,7 @@ final class RaftLogTest {
     }
 
     private static String endpoint(String host) throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(host))) {
-            return host + ":" + socket.getLocalPort();
-        }
+        return host + ":" + FreePorts.port(host);
     }
 
     private RaftLog open(String cluster, String node, String endpoint, String listen, boolean fresh)

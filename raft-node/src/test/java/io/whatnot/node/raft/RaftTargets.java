@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
@@ -30,9 +31,7 @@ import io.whatnot.node.raft.v1.RaftMessages;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -182,15 +181,9 @@ public final class RaftTargets {
             public void members(List<String> clients) {}
         }
 
-        private static String freeEndpoint() throws IOException {
-            try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                return "127.0.0.1:" + free.getLocalPort();
-            }
-        }
-
         static Server open() {
             try {
-                String endpoint = freeEndpoint();
+                String endpoint = FreePorts.endpoint();
                 Path folder = Files.createTempDirectory("fuzz-node");
                 RaftLogOptions options = new RaftLogOptions(
                         "c",

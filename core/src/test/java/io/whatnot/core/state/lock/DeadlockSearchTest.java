@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.testing.Seeds;
 import io.whatnot.core.testing.Steps;
+import io.whatnot.core.testing.TestSize;
 import io.whatnot.core.testing.WaitGraph;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,7 +25,7 @@ class DeadlockSearchTest {
     @Test
     void thoseAreRefusedWhoWouldWaitForEverAndNobodyElse(TestInfo test) {
         long[] deadlocks = new long[1];
-        Seeds.of(test).run(Integer.getInteger("deadlock.seeds", 5_000), (seed, steps) -> {
+        Seeds.of(test).run(TestSize.of("deadlock.seeds", 500, 5_000), (seed, steps) -> {
             Situation situation = new Situation(new SplittableRandom(seed), steps);
             for (int i = 0; i < STEPS; i++) {
                 situation.step();
@@ -39,7 +40,7 @@ class DeadlockSearchTest {
     @Test
     void ofNamespacesThatAreSwitchedOffAndOnThoseFailThatWouldHaveIfTheyHadBeenOn(TestInfo test) {
         long[] found = new long[2];
-        Seeds.of(test).run(Integer.getInteger("deadlock.seeds", 5_000), (seed, steps) -> {
+        Seeds.of(test).run(TestSize.of("deadlock.seeds", 500, 5_000), (seed, steps) -> {
             Situation situation = new Situation(new SplittableRandom(seed), steps);
             for (int i = 0; i < STEPS; i++) {
                 situation.step();

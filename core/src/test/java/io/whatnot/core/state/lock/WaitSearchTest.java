@@ -6,6 +6,7 @@ import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.testing.Seeds;
 import io.whatnot.core.testing.Steps;
+import io.whatnot.core.testing.TestSize;
 import io.whatnot.core.testing.WaitGraph;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -19,7 +20,7 @@ class WaitSearchTest {
 
     @Test
     void grantsAndWaitsAreThoseOfTheRuleInSmallDenseSituations(TestInfo test) {
-        Seeds.of(test).run(Integer.getInteger("wait.seeds", 10_000), (seed, steps) -> {
+        Seeds.of(test).run(TestSize.of("wait.seeds", 1_000, 10_000), (seed, steps) -> {
             Situation situation = new Situation(new SplittableRandom(seed), steps);
             for (int i = 0; i < STEPS; i++) {
                 situation.step();

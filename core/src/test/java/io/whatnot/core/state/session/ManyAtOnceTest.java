@@ -17,6 +17,7 @@ import io.whatnot.core.state.Answers;
 import io.whatnot.core.state.Client;
 import io.whatnot.core.state.Machine;
 import io.whatnot.core.state.State;
+import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Ten thousand that vanish at once, as much as a session may have. What that costs grows about with how many they are, and not
  * with its square: ten times as many take 25 to 30 times as long, for maps grow deeper and caches don't; with the square it
- * would be ten times that. The least of a dozen measurements counts, for other things are done on the same machine.
+ * would be ten times that. Only the processor time of this thread counts, and the least of a dozen measurements.
  */
 class ManyAtOnceTest {
     private static final int FEW = 990;
@@ -39,9 +40,9 @@ class ManyAtOnceTest {
             long least = Long.MAX_VALUE;
             for (int i = 0; i < 12; i++) {
                 machine.fallBackTo(before);
-                long begun = System.nanoTime();
+                long begun = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
                 done(session.close());
-                least = Math.min(least, System.nanoTime() - begun);
+                least = Math.min(least, ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - begun);
             }
             machine.fallBackTo(before);
             return least;

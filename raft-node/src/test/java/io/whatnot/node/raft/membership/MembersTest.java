@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import io.whatnot.core.engine.ReplicatedLog.MemberChange;
+import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.node.raft.RaftMember;
 import io.whatnot.node.raft.log.MetadataFile;
@@ -24,7 +25,6 @@ import io.whatnot.node.raft.v1.RaftMessages.WhoResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -65,9 +65,7 @@ final class MembersTest {
 
     @BeforeEach
     void open() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            endpoint = "127.0.0.1:" + free.getLocalPort();
-        }
+        endpoint = FreePorts.endpoint();
         metadata = new MetadataStorage(new MetadataFile(folder), RaftMetadata.blank("c", "n1", 1), fatal::add);
         peer = new RaftRpcServer(
                 "c",

@@ -3,6 +3,7 @@ package io.whatnot.node.raft.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.whatnot.core.testing.TestSize;
 import io.whatnot.node.raft.model.Bounds.Configuration;
 import java.util.List;
 import java.util.Set;
@@ -65,8 +66,8 @@ class AmnesiaModelTest {
 
     @Test
     void fiveVotersKeepEveryPromiseAtRandom() {
-        long seed = Long.getLong("seed", System.nanoTime());
-        int walks = Integer.getInteger("amnesia.walks", 1500);
+        long seed = TestSize.seed("seed");
+        int walks = TestSize.of("amnesia.walks", 150, 1_500);
         RandomWalks.Result result =
                 RandomWalks.of(new Model(Bounds.of(5, 7, 7, 6), Set.of(), NONE), seed, walks, 150, true);
         System.out.println(result.print());
