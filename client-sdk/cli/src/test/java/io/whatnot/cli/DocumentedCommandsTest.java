@@ -226,7 +226,6 @@ final class DocumentedCommandsTest {
                 files.filter(Files::isRegularFile)
                         .filter(file -> !file.toString().endsWith(".webp"))
                         .filter(file -> !file.toString().contains("/target/"))
-                        .filter(file -> !file.endsWith("track-record.md")) // it shows what did not work once
                         .forEach(texts::add);
             }
         }
