@@ -8,6 +8,7 @@ import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.whatnot.core.model.ClusterCommand;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.protocol.EntryCodec;
 import io.whatnot.core.protocol.RequestCodec;
@@ -73,7 +74,7 @@ final class ExtremeValuesTest {
             "session: ID sequence: 9 admin_end_session { session: ID }",
             "session: ID sequence: 9 admin_drop_namespace { namespace: 'empty' }",
             "session: ID sequence: 9 admin_change_settings { settings { name: 'sessionsMax' value: 1000 } }",
-            "session: ID sequence: 9 admin_raise_level {level: 11 }",
+            "session: ID sequence: 9 admin_raise_level {level: " + FeatureLevel.NEWEST + " }",
             "session: ID sequence: 9 admin_switch_deadlock_break { namespace: 'n' on: true }");
 
     private static final List<String> CALLS = List.of(
