@@ -2,20 +2,27 @@
 # The releases that today's code must stay compatible with. Source this file after common.sh.
 : "${root:?source common.sh first}"
 
-# The commits of all releases, oldest first.
+# The commits of all releases, oldest first. The tests read this line too.
 releases=(a6569e89 0aa40749)
 # shellcheck disable=SC2034 # for the scripts that source this file
 latest_release=${releases[${#releases[@]} - 1]}
 
 # built_release COMMIT: prints the folder of a built checkout of that release. The first call builds it from the history of this repository.
 built_release() {
-  local folder=${WHATNOT_RELEASES_DIR:-$root/target/releases}/$1
-  [ -f "$folder/built" ] || alone build_release "$1" "$folder" >&2 || return
-  echo "$folder"
+  local parent=${WHATNOT_RELEASES_DIR:-$root/target/releases}
+  if [ ! -f "$parent/$1/built" ]; then
+    mkdir -p "$parent"
+    # Each release has its own lock, so several can be built side by side. Systems without flock (macOS) don't wait.
+    (
+      ! command -v flock >/dev/null || flock 9
+      build_release "$1" "$parent/$1"
+    ) 9>"$parent/$1.lock" >&2 || return
+  fi
+  echo "$parent/$1"
 }
 
 build_release() {
-  local commit=$1 folder=$2
+  local commit=$1 folder=$2 unused='!client-sdk/samples'
   [ ! -f "$folder/built" ] || return 0 # another process has built it while we waited
   git -C "$root" cat-file -e "$commit^{commit}" 2>/dev/null ||
     die "The release $commit is not in the history of $root. Use a full clone, or run: git fetch --unshallow"
@@ -23,9 +30,12 @@ build_release() {
   rm -rf "$folder"
   mkdir -p "$folder"
   # Its tests take as long to compile as its programs, and nothing here runs them.
-  git -C "$root" archive "$commit" -- . ':(glob,exclude)**/src/test/**' | tar -x -C "$folder"
-  if ! (cd "$folder" && ./mvnw -B -ntp -DskipTests -Dspotless.check.skip -Denforcer.skip -Dmaven.source.skip -Dassembly.skipAssembly \
-    -Dcyclonedx.skip package) >"$folder.log" 2>&1; then
+  git -C "$root" archive "$commit" -- . ':(glob,exclude)**/src/test/**' | tar -x -C "$folder" || return
+  # The first release runs its static analysis even without tests. That takes longer than the compiler, and changes no class.
+  sed -i.original '/-Xplugin:ErrorProne/d' "$folder/pom.xml"
+  [ ! -f "$folder/conf/package/pom.xml" ] || unused+=',!conf/package'
+  if ! (cd "$folder" && MAVEN_OPTS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' ./mvnw -B -ntp -pl "$unused" -DskipTests \
+    -Dspotless.check.skip -Denforcer.skip -Dmaven.source.skip package) >"$folder.log" 2>&1; then
     tail -n 40 "$folder.log"
     die "The release $commit could not be built; the whole log is $folder.log"
   fi
