@@ -1,0 +1,128 @@
+package io.whatnot.node.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.whatnot.client.NamespaceManager;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Writes the test resources of a release with the release's own jars: data folders, reports, an export, a backup, and
+ * the output of its program and script. {@code scripts/compatibility --record COMMIT} runs it.
+ */
+final class ReleaseRecorder {
+    private final Release release;
+    private final Path work;
+    private final Path recorded;
+
+    private ReleaseRecorder(Release release, Path work) {
+        this.release = release;
+        this.work = work;
+        this.recorded = release.recorded("");
+    }
+
+    /** The only argument is the commit of the release. */
+    public static void main(String[] arguments) throws Exception {
+        Path work = Files.createTempDirectory("whatnot-record");
+        ReleaseRecorder recorder = new ReleaseRecorder(new Release(arguments[0]), work);
+        delete(recorder.recorded);
+        Files.createDirectories(recorder.recorded);
+        StoredNode.issueCertificates(work);
+        recorder.recordData("memory");
+        recorder.recordData("rocksdb");
+        recorder.recordPrograms();
+        delete(work);
+        System.out.println(
+                "Wrote " + recorder.recorded + ". Read the files *.out and *.report before you commit them.");
+    }
+
+    private void recordData(String log) throws Exception {
+        Path certificates = release.hasAccessControl() ? work : null;
+        Path data = work.resolve(log);
+        // After a start that loses its log, neither the term nor the epoch has the value of a new folder.
+        StoredNode earlier = StoredNode.atFreePorts(data, "memory", certificates);
+        try (NodeProcess process = start(earlier);
+                NamespaceManager client = SampleData.client(certificates).connect(earlier.endpoint())) {
+            client.namespaces();
+            assertThat(process.terminate()).isZero();
+        }
+        StoredNode node = StoredNode.atFreePorts(data, log, certificates);
+        try (NodeProcess process = start(node)) {
+            List<String> command = new ArrayList<>(UserPrograms.java(
+                    release.jars().clientClassPath() + File.pathSeparator + Jars.TEST_CLASSES,
+                    SampleData.class.getName()));
+            command.addAll(List.of(node.endpoint(), log, data.toString(), recorded.toString()));
+            if (certificates != null) {
+                command.add(certificates.toString());
+            }
+            assertThat(new UserPrograms(release, work).run(command, Map.of())).isEqualTo("exit code 0\n");
+            assertThat(process.terminate()).isZero();
+        }
+        keep(data, recorded.resolve(log));
+    }
+
+    private NodeProcess start(StoredNode node) throws IOException {
+        Path log = Files.createTempFile(work, "node", ".log");
+        NodeProcess process =
+                NodeProcess.start(log, NodeProcess.class, release.jars().nodeFlags(), node.arguments());
+        await().atMost(Duration.ofMinutes(2))
+                .untilAsserted(() -> assertThat(process.output()).contains("serves clients at"));
+        return process;
+    }
+
+    /** Copies a data folder without RocksDB's diagnostic log, which names this machine. */
+    private void keep(Path data, Path copy) throws IOException {
+        try (Stream<Path> all = Files.walk(data)) {
+            for (Path file : all.filter(Files::isRegularFile).toList()) {
+                String name = file.getFileName().toString();
+                if (!name.startsWith("LOG")) {
+                    assertThat(name)
+                            .as("a table of RocksDB has the host's name")
+                            .doesNotEndWith(".sst");
+                    assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
+                            .as(name)
+                            .doesNotContain(work.toString());
+                    Path target = copy.resolve(data.relativize(file));
+                    Files.createDirectories(target.getParent());
+                    Files.copy(file, target);
+                }
+            }
+        }
+    }
+
+    private void recordPrograms() throws Exception {
+        Jars jars = release.jars();
+        Path forProgram = work.resolve("program");
+        try (ProcessCluster node = ProcessCluster.start(forProgram, 1, jars.nodeFlags())) {
+            String output = new UserPrograms(release, forProgram).runProgram(jars, node.endpoint(0));
+            Files.writeString(release.recorded("program.out"), output);
+            assertThat(output).endsWith("exit code 0\n");
+        }
+        Path forScript = work.resolve("script");
+        try (ProcessCluster node = ProcessCluster.start(forScript, 1, jars.nodeFlags())) {
+            String output = new UserPrograms(release, forScript).runScript(jars, node.endpoint(0));
+            Files.writeString(release.recorded("script.out"), output);
+            assertThat(output).endsWith("exit code 0\n");
+        }
+    }
+
+    private static void delete(Path folder) throws IOException {
+        if (Files.exists(folder)) {
+            try (Stream<Path> all = Files.walk(folder)) {
+                for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(path);
+                }
+            }
+        }
+    }
+}

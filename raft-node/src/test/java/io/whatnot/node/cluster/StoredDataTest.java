@@ -1,0 +1,206 @@
+package io.whatnot.node.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whatnot.client.Credentials;
+import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.Tls;
+import io.whatnot.core.model.Value;
+import io.whatnot.core.state.ImageReader;
+import io.whatnot.core.state.ImageWriter;
+import io.whatnot.core.state.State;
+import io.whatnot.node.WhatnotNode;
+import io.whatnot.node.config.ConfigReader;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Today's code opens what each release stored, and finds what the release itself reported; see {@link ReleaseRecorder}. */
+@Timeout(180)
+@SuppressWarnings("NullAway.Init")
+final class StoredDataTest {
+    private static final String ALL = "io.whatnot.node.cluster.Release#all";
+    private static final String WITH_BACKUPS = "io.whatnot.node.cluster.Release#withAccessControl";
+
+    @TempDir
+    private static Path certificates;
+
+    @TempDir
+    private Path data;
+
+    private final Queue<String> fatal = new ConcurrentLinkedQueue<>();
+    private StoredNode settings;
+
+    @BeforeAll
+    static void issueCertificates() throws IOException {
+        StoredNode.issueCertificates(certificates);
+    }
+
+    @AfterEach
+    void noNodeHasStopped() {
+        assertThat(fatal).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource(ALL)
+    void aFolderWithASnapshotAndALogOpensWhole(Release release) throws Exception {
+        List<String> then = Files.readAllLines(release.recorded("rocksdb.report"));
+        copy(release.recorded("rocksdb"));
+
+        try (WhatnotNode node = start(release, "rocksdb");
+                NamespaceManager client = connect()) {
+            List<String> now = StateReport.of(client, release.hasAccessControl());
+
+            assertSameFacts(withoutTermAndSettings(now), withoutTermAndSettings(then));
+            assertThat(now).containsAll(StateReport.only(then, "setting"));
+            assertThat(node.status().getTerm()).isGreaterThan(StateReport.number(then, "term"));
+            assertThat(client.namespace(SampleData.IN_LOG)
+                            .put("/config/mode", Value.of("third"))
+                            .version())
+                    .isEqualTo(3);
+            assertThatThePasswordWorks(release);
+        }
+    }
+
+    /** This covers what no read shows: deadlines, tokens, secrets and kept answers. */
+    @ParameterizedTest
+    @MethodSource(ALL)
+    void theImageOfASnapshotKeepsEveryByte(Release release) throws IOException {
+        List<Path> images;
+        try (Stream<Path> files = Files.walk(release.recorded("rocksdb"))) {
+            images = files.filter(file -> file.endsWith("image")).toList();
+        }
+        assertThat(images).hasSize(1);
+        byte[] image = Files.readAllBytes(images.get(0));
+
+        State state = ImageReader.read(new ByteArrayInputStream(image));
+        ByteArrayOutputStream again = new ByteArrayOutputStream();
+        ImageWriter.write(state, again);
+
+        assertThat(state.elements().namespaces()).containsExactly(SampleData.IN_SNAPSHOT);
+        assertThat(again.toByteArray())
+                .withFailMessage("today's code reads and writes %s, and the bytes change", images.get(0))
+                .isEqualTo(image);
+    }
+
+    @ParameterizedTest
+    @MethodSource(ALL)
+    void aFolderOfALogInMemoryKeepsTermEpochLongestTtlAndUsers(Release release) throws Exception {
+        List<String> then = Files.readAllLines(release.recorded("memory.report"));
+        copy(release.recorded("memory"));
+
+        try (WhatnotNode node = start(release, "memory");
+                NamespaceManager client = connect()) {
+            List<String> now = StateReport.of(client, release.hasAccessControl());
+
+            assertThat(StateReport.number(now, "term")).isGreaterThan(StateReport.number(then, "term"));
+            assertThat(StateReport.number(now, "epoch")).isGreaterThan(StateReport.number(then, "epoch"));
+            assertThat(Duration.ofMillis(node.engine().state().recoveringUntilMillis()))
+                    .as("the node grants no lock while a lost session may still hold it")
+                    .isGreaterThanOrEqualTo(SampleData.SESSION_TTL);
+            assertSameFacts(
+                    StateReport.only(now, "role", "user", "password"),
+                    StateReport.only(then, "role", "user", "password"));
+            assertThatThePasswordWorks(release);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(ALL)
+    void anExportImportsWhole(Release release) throws Exception {
+        List<String> then = Files.readAllLines(release.recorded("rocksdb.report"));
+
+        try (NamespaceManager client = NamespaceManager.local();
+                InputStream export = Files.newInputStream(release.recorded("export.jsonl"))) {
+            client.namespace(SampleData.IN_LOG).importFrom(export);
+
+            List<String> exported = then.stream()
+                    .filter(line -> line.startsWith("element " + SampleData.IN_LOG + ":"))
+                    .toList();
+            assertThat(exported).isNotEmpty();
+            assertSameFacts(StateReport.only(StateReport.of(client, false), "element"), exported);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(WITH_BACKUPS)
+    @SuppressWarnings("try") // the client uses the node
+    void aBackupRestoresWhole(Release release) throws Exception {
+        List<String> then = Files.readAllLines(release.recorded("rocksdb.report"));
+        String[] inABackup = {"namespace", "element", "policy", "pool", "role", "user"};
+
+        try (WhatnotNode node = start(release, "memory");
+                NamespaceManager client = connect()) {
+            client.admin().restore(release.recorded("backup.jsonl"));
+
+            List<String> now = StateReport.of(client, true);
+            assertSameFacts(StateReport.only(now, inABackup), StateReport.only(then, inABackup));
+            assertThat(now).containsAll(StateReport.only(then, "setting"));
+        }
+    }
+
+    private void copy(Path folder) throws IOException {
+        try (Stream<Path> all = Files.walk(folder)) {
+            for (Path file : all.filter(Files::isRegularFile).toList()) {
+                Path target = data.resolve(folder.relativize(file));
+                Files.createDirectories(target.getParent());
+                Files.copy(file, target);
+            }
+        }
+    }
+
+    private WhatnotNode start(Release release, String log) throws Exception {
+        settings = StoredNode.atFreePorts(data, log, release.hasAccessControl() ? certificates : null);
+        return WhatnotNode.start(ConfigReader.read(settings.arguments(), Map.of()), fatal::add);
+    }
+
+    private NamespaceManager connect() {
+        return SampleData.client(settings.certificates()).connect(settings.endpoint());
+    }
+
+    /** Each start begins a new term, and a later version may add settings. */
+    private static List<String> withoutTermAndSettings(List<String> report) {
+        return report.stream()
+                .filter(line -> !line.startsWith("term ") && !line.startsWith("setting "))
+                .toList();
+    }
+
+    private static void assertSameFacts(List<String> now, List<String> then) {
+        assertThat(now)
+                .withFailMessage(
+                        "only the release reported:%n%s%nonly today's code reports:%n%s",
+                        without(then, now), without(now, then))
+                .containsExactlyInAnyOrderElementsOf(then);
+    }
+
+    private static String without(List<String> lines, List<String> others) {
+        return lines.stream().filter(line -> !others.contains(line)).collect(Collectors.joining("\n"));
+    }
+
+    private void assertThatThePasswordWorks(Release release) throws InterruptedException {
+        if (release.hasAccessControl()) {
+            try (NamespaceManager user = SampleData.client(null)
+                    .tls(Tls.trusting(certificates.resolve("ca.pem")))
+                    .credentials(Credentials.password(SampleData.USER, SampleData.PASSWORD))
+                    .connect(settings.endpoint())) {
+                assertThat(user.access().whoAmI().user()).isEqualTo(SampleData.USER);
+            }
+        }
+    }
+}
