@@ -201,6 +201,9 @@ final class ReplicaDigests implements RpcProcessor<DigestNotice> {
         for (Map.Entry<String, ByteString> other : here.entrySet()) {
             ByteString theirs = other.getValue();
             if (theirs.equals(mine)) {
+                if (!other.getKey().equals(self)) {
+                    LOG.debug("after entry {}, the state of this node equals that of {}", index, other.getKey());
+                }
                 continue;
             }
             LOG.error("after entry {}, the state of this node differs from that of {}", index, other.getKey());

@@ -81,13 +81,16 @@ final class ProcessCluster implements AutoCloseable {
         String nodes = IntStream.range(0, clients.size())
                 .mapToObj(i -> "n" + (i + 1) + "=" + clients.get(i) + "/" + rafts.get(i))
                 .collect(Collectors.joining(","));
+        boolean setsLog = settings.stream().anyMatch(setting -> setting.startsWith("--raft.log="));
         return Stream.of(
                         List.of(
                                 "--cluster=test",
                                 "--node=n" + (node + 1),
                                 "--data=" + folder.resolve("n" + (node + 1)),
-                                "--nodes=" + nodes,
-                                "--raft.log=" + (ClusterLog.ON_DISK ? "rocksdb" : "memory")),
+                                "--nodes=" + nodes),
+                        setsLog
+                                ? List.<String>of()
+                                : List.of("--raft.log=" + (ClusterLog.ON_DISK ? "rocksdb" : "memory")),
                         settings,
                         Arrays.asList(more))
                 .flatMap(List::stream)
@@ -100,10 +103,15 @@ final class ProcessCluster implements AutoCloseable {
 
     /** Starts a node whose process has ended. */
     void restart(int node, String... more) throws IOException {
+        restart(node, flags, more);
+    }
+
+    /** The same with other flags for its JVM. */
+    void restart(int node, List<String> otherFlags, String... more) throws IOException {
         if (node(node).isAlive()) {
             throw new IllegalStateException("node " + node + " runs");
         }
-        processes.set(node, start(node, more));
+        processes.set(node, NodeProcess.start(log(node), NodeProcess.class, otherFlags, arguments(node, more)));
     }
 
     /** Kills all nodes that run, before any could tell another (SIGKILL). */
