@@ -16,10 +16,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three processes go from the jars of the latest release to today's jars, one by one and under load. */
 @Tag("releases")
@@ -32,9 +31,9 @@ final class RollingUpgradeTest {
         background.shutdownNow();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"memory", "rocksdb"})
-    void statesStayEqualAndNothingIsLost(String log, @TempDir Path folder) throws Exception {
+    @Test
+    void statesStayEqualAndNothingIsLost(@TempDir Path folder) throws Exception {
+        String log = ClusterLog.ON_DISK ? "rocksdb" : "memory";
         try (UpgradedCluster cluster = UpgradedCluster.start(folder, Release.latest(), log);
                 NamespaceManager operator = cluster.connect("operator");
                 NamespaceManager rival = cluster.connect("rival");
