@@ -146,7 +146,9 @@ public final class TrialAuthority {
                     "\"" + name + "\" can't be the name of a certificate here: use 1 to 63 of"
                             + " A-Z a-z 0-9 . _ @ - and start with a letter or digit; \"ca\" and \"authority\" are taken");
         }
-        keytool(List.of("-delete", "-alias", name), false);
+        if (has(name)) {
+            keytool(List.of("-delete", "-alias", name));
+        }
         generate(name, "CN=" + name, start, validity, List.of("-signer", AUTHORITY), extension);
         write(folder.resolve(name + ".pem"), "CERTIFICATE", certificate(name));
         write(folder.resolve(name + ".key"), "PRIVATE KEY", key(name));
@@ -160,19 +162,20 @@ public final class TrialAuthority {
         arguments.addAll(signer);
         arguments.addAll(List.of("-startdate", start, "-validity", String.valueOf(Math.max(1, validity.toDays()))));
         arguments.addAll(List.of("-ext", extension));
-        keytool(arguments, true);
+        keytool(arguments);
     }
 
-    private void keytool(List<String> arguments, boolean mustSucceed) throws IOException {
+    private void keytool(List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+        command.add("-J-XX:TieredStopAtLevel=1"); // it ends before Java's second compiler has paid for its time
         command.addAll(arguments);
         command.addAll(List.of("-keystore", store.toString(), "-storetype", "PKCS12", "-storepass", PASSWORD));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         try {
-            if (process.waitFor() != 0 && mustSucceed) {
+            if (process.waitFor() != 0) {
                 throw new IOException("keytool could not make a certificate: " + output.strip());
             }
         } catch (InterruptedException e) {
@@ -183,6 +186,14 @@ public final class TrialAuthority {
 
     private KeyStore read() throws IOException, GeneralSecurityException {
         return KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
+    }
+
+    private boolean has(String alias) throws IOException {
+        try {
+            return read().containsAlias(alias);
+        } catch (GeneralSecurityException e) {
+            throw new IOException(store + " can't be read: " + e.getMessage(), e);
+        }
     }
 
     private byte[] certificate(String alias) throws IOException {
