@@ -72,9 +72,14 @@
     <palantir.version>2.103.0</palantir.version>
     <test.output.redirected>true</test.output.redirected>
     <test.jvm.args></test.jvm.args>
-    <test.collector></test.collector>
     <!-- JUnit tags. scripts/thorough and scripts/compatibility run these tests. -->
-    <tests.excluded>thorough,releases</tests.excluded>
+    <tests.excluded>thorough,benchmark,releases</tests.excluded>
+    <!-- So many JVMs run the test classes of a module side by side. -->
+    <tests.jvms>1</tests.jvms>
+    <!-- Slow classes should start early, so that short ones fill the gaps at the end. -->
+    <tests.order>alphabetical</tests.order>
+    <!-- Quick tests end before Java's second compiler has paid for its time. -->
+    <tests.compiler>-XX:TieredStopAtLevel=1</tests.compiler>
   </properties>
 
   <dependencyManagement>
@@ -188,7 +193,9 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-XX:-OmitStackTraceInFastThrow ${test.collector} ${test.jvm.args}</argLine>
+            <argLine>-XX:-OmitStackTraceInFastThrow -XX:+UseParallelGC -Xmn256m ${tests.compiler} ${test.jvm.args}</argLine>
+            <runOrder>${tests.order}</runOrder>
+            <forkCount>${tests.jvms}</forkCount>
             <excludedGroups>${tests.excluded}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>${test.output.redirected}</redirectTestOutputToFile>
@@ -225,6 +232,21 @@
         </executions>
       </plugin>
       <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- for scripts that run classes of the tests -->
+            <id>test-class-path</id>
+            <phase>test-compile</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration>
+              <includeScope>test</includeScope>
+              <outputFile>${project.build.directory}/test-class-path</outputFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.11.0</version>
@@ -242,6 +264,14 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Random and exhaustive tests at their full size; see TestSize. -->
+      <id>full-size</id>
+      <activation><property><name>tests.full</name></property></activation>
+      <properties>
+        <tests.compiler>-XX:TieredStopAtLevel=4</tests.compiler>
+      </properties>
+    </profile>
     <profile>
       <!-- Whoever builds without tests does not wait for these checks either. They take longer than the compiler. -->
       <id>static-analysis</id>

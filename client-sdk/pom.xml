@@ -12,8 +12,8 @@
 
   <properties>
     <module.name>io.whatnot.client</module.name>
-    <!-- The random tests create much garbage; this collector is faster for them. -->
-    <test.collector>-XX:+UseParallelGC -Xmn256m</test.collector>
+    <tests.jvms>3</tests.jvms>
+    <tests.order>reversealphabetical</tests.order>
   </properties>
 
   <dependencies>

@@ -11,9 +11,8 @@
   <description>The model, the protocol, the replicated state machine and the engine around it.</description>
   <properties>
     <module.name>io.whatnot.core</module.name>
-    <!-- The random tests create much garbage; this collector is faster for them. -->
-    <test.collector>-XX:+UseParallelGC -Xmn256m</test.collector>
-    <!-- how much was tried at random is to be seen; what the tests provoke is logged to target/test.log -->
+    <tests.jvms>2</tests.jvms>
+    <!-- how much was tried at random is to be seen; what the tests provoke is logged to target/test-N.log -->
     <test.output.redirected>false</test.output.redirected>
   </properties>
 
@@ -41,7 +40,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <org.slf4j.simpleLogger.logFile>${project.build.directory}/test.log</org.slf4j.simpleLogger.logFile>
+            <org.slf4j.simpleLogger.logFile>${project.build.directory}/test-${surefire.forkNumber}.log</org.slf4j.simpleLogger.logFile>
             <!-- says of every unreadable request what is wrong with it: too much for millions of them -->
             <org.slf4j.simpleLogger.log.io.whatnot.core.protocol.EntryCodec>off</org.slf4j.simpleLogger.log.io.whatnot.core.protocol.EntryCodec>
           </systemPropertyVariables>

@@ -11,6 +11,8 @@
   <description>A node of a cluster: the engine over JRaft, behind gRPC.</description>
 
   <properties>
+    <!-- More than there are cores, because tests of clusters wait half of the time. -->
+    <tests.jvms>5</tests.jvms>
     <module.name>io.whatnot.node</module.name>
   </properties>
 

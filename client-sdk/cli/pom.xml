@@ -12,6 +12,7 @@
   <description>A cluster from a terminal: look, write, lock, watch, measure.</description>
 
   <properties>
+    <tests.jvms>4</tests.jvms>
     <module.name>io.whatnot.cli</module.name>
   </properties>
 

@@ -3,6 +3,7 @@ package io.whatnot.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.model.Target;
+import io.whatnot.core.testing.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * every lock is free, every future is done, and no body has run twice or without its lock.
  */
 final class AsyncLeasesAtRandomTest {
-    private static final int SEEDS = Integer.getInteger("async.seeds", 300);
+    private static final int SEEDS = TestSize.of("async.seeds", 100, 300);
     private static final long FIRST_SEED = Long.getLong("async.seed", 1);
     private static final int STEPS = 60;
 

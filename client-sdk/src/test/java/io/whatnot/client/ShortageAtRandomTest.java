@@ -9,6 +9,7 @@ import io.whatnot.core.engine.DirectLog;
 import io.whatnot.core.engine.Engine;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.testing.TestSize;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * sent, and timers are late. Afterwards the client works again by itself: commands, locks, and watches that began before.
  */
 final class ShortageAtRandomTest {
-    private static final int SEEDS = Integer.getInteger("shortage.seeds", 500);
+    private static final int SEEDS = TestSize.of("shortage.seeds", 50, 500);
     private static final long FIRST_SEED = Long.getLong("shortage.seed", 1);
 
     private static final class Run implements Wire, Scheduler {

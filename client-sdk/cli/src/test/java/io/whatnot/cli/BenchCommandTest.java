@@ -50,6 +50,7 @@ final class BenchCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"locks", "puts", "gets", "watches", "contended", "mixed"})
+    @Tag("thorough")
     void eachBenchmarkPrintsALineForEachNumberOfWorkers(String benchmark) {
         Ran ran = run("bench", benchmark, "--workers", "1,4", "--warm-up", "0.1", "--seconds", "1");
         assertThat(ran.code).as(ran.toString()).isEqualTo(DONE);

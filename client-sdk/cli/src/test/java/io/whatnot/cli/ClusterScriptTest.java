@@ -36,6 +36,7 @@ final class ClusterScriptTest {
     }
 
     @Test
+    @Tag("thorough")
     void aClusterComesUpIsTroubledMendedForgetsIsFoundedAnewAndGoesDownWithoutATrace() throws Exception {
         // What a user has set for another cluster is none of this one's.
         Ran up = run(Map.of("WHATNOT_ENDPOINTS", "127.0.0.1:1"), "cluster", "up", "3");
@@ -136,6 +137,7 @@ final class ClusterScriptTest {
     }
 
     @Test
+    @Tag("thorough")
     void aStormUsesTheCertificatesFromTheCommandLine() throws Exception {
         assertThat(cluster("up", "1", "--secure").code).isEqualTo(DONE);
         Path certs = folder.resolve("local/certs");
@@ -166,6 +168,7 @@ final class ClusterScriptTest {
     }
 
     @Test
+    @Tag("thorough")
     void aNodeThatWasMovedToDiskStaysThereAfterAStop() throws Exception {
         assertThat(cluster("up", "1").code).isEqualTo(DONE);
         assertThat(run(Map.of("WHATNOT_RAFT_LOG", "rocksdb"), "cluster", "restart", "n1").code)
@@ -181,6 +184,7 @@ final class ClusterScriptTest {
     }
 
     @Test
+    @Tag("thorough")
     void aTransferIsLoggedAsPlannedAndOneToAStoppedNodeEndsWithinItsTimeout() throws Exception {
         assertThat(cluster("up", "3").code).isEqualTo(DONE);
         assertThat(whatnot("member", "transfer", "n1").code).isEqualTo(DONE);
@@ -200,6 +204,7 @@ final class ClusterScriptTest {
     }
 
     @Test
+    @Tag("thorough")
     void aClusterGrowsByAndByAndShrinksAndNamesAreNotUsedAgain() throws Exception {
         assertThat(cluster("up", "1").code).isEqualTo(DONE);
         assertThat(whatnot("put", "/kept", "x").code).isEqualTo(DONE);

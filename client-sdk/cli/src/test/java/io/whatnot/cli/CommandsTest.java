@@ -508,6 +508,7 @@ final class CommandsTest {
     }
 
     @Test
+    @Tag("thorough")
     void benchStormTellsWhatManyRequestsForOnePathDoToAnother() {
         Ran ran = run("bench", "storm", "--requests", "200", "--sessions", "2", "--seconds", "0.5");
         assertThat(ran.code).as(ran.err).isEqualTo(DONE);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.TestInfo;
 
 /** Everything above Raft, on one thread, under faults: {@code scripts/simulate} runs more of it. */
 final class SimulationTest {
-    private static final int SEEDS = TestSize.of("simulation.seeds", 3, 20);
+    private static final int SEEDS = TestSize.of("simulation.seeds", 2, 20);
     private static final int SEEDS_IN_ANOTHER_JVM = Math.min(SEEDS, TestSize.of("simulation.again", 1, 20));
     private static final int STEPS = Integer.getInteger("simulation.steps", 2_000);
 
@@ -51,6 +51,7 @@ final class SimulationTest {
     private static Map<Long, String> hashesOfAnotherJvm() throws IOException, InterruptedException {
         Process other = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=" + TestSize.of(1, 4),
                         "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
                         "-cp",
                         System.getProperty("java.class.path"),

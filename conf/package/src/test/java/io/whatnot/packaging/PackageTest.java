@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -123,6 +124,7 @@ final class PackageTest {
     }
 
     @Test
+    @Tag("thorough")
     void archivesOfClassesAreMadeAndUsed() throws Exception {
         Path bin = unpackInto("plain").resolve("bin");
         Ran prepared = run(SMALL, bin.resolve("prepare").toString());
@@ -139,6 +141,7 @@ final class PackageTest {
 
     /** Java 17 ignores the archived classes of jars whose path has a space. */
     @Test
+    @Tag("thorough")
     void thePreparationSaysIfJavaDoesNotUseTheArchives() throws Exception {
         Ran prepared = run(SMALL, program("prepare").toString());
         assertThat(prepared.code).as(prepared.out).isEqualTo(DONE);

@@ -2,6 +2,7 @@ package io.whatnot.core.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.core.testing.TestSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -30,7 +31,7 @@ final class SerialExecutorTest {
     /** The executor refuses turns, accepts them and throws, runs refused ones, and runs them late. */
     @Test
     void whateverTheExecutorDoesTasksRunOnceAndInOrder() {
-        for (long seed = 1; seed <= 2_000; seed++) {
+        for (long seed = 1; seed <= TestSize.of(200, 2_000); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<Runnable> turns = new ArrayList<>();
             SerialExecutor serial = new SerialExecutor(turn -> {

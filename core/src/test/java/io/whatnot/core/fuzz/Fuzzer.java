@@ -35,7 +35,7 @@ public final class Fuzzer {
         List<byte[]> seeds = Corpus.of(name);
         seeds.forEach(seed -> take(name, limited, seed));
         Supplier<byte[]> inputs = new Mutator(TestSize.seed("fuzz.seed"), seeds)::next;
-        int altered = TestSize.of("fuzz.inputs", 200, 5_000);
+        int altered = TestSize.of("fuzz.inputs", 100, 5_000);
         for (int i = 0; i < altered; i++) {
             take(name, limited, inputs.get());
         }

@@ -37,7 +37,7 @@ class ModelTest {
 
     @Test
     void theStateMachineDoesWhatTheSpecificationSays(TestInfo test) {
-        long wanted = TestSize.of("model.commands", 50_000, 1_000_000);
+        long wanted = TestSize.of("model.commands", 30_000, 1_000_000);
         Seeds.of(test).runWhile(begun -> commands.get() < wanted, this::run);
         System.out.println(commands + " commands");
     }

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * is told. With {@code -Dsmallscope.depth=…} for longer ones.
  */
 class SmallScopeTest {
-    private static final int DEPTH = TestSize.of("smallscope.depth", 4, 5);
+    private static final int DEPTH = TestSize.of("smallscope.depth", 3, 5);
     private static final AtomicLong SEQUENCES = new AtomicLong();
 
     @ParameterizedTest

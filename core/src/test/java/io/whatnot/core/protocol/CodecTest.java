@@ -24,6 +24,7 @@ import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.testing.Seeds;
 import io.whatnot.core.testing.Steps;
+import io.whatnot.core.testing.TestSize;
 import io.whatnot.core.testing.Workload;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 class CodecTest {
-    private static final int SEEDS = 300;
+    private static final int SEEDS = TestSize.of(50, 300);
 
     /** The kinds that a sealed family permits, at whatever level. */
     private static <T> List<Class<? extends T>> kinds(Class<T> family) {
@@ -125,7 +126,7 @@ class CodecTest {
 
     @Test
     void whatIsCutShortAnywhereIsRefusedOrReadAndNothingWorse(TestInfo test) {
-        Seeds.of(test).run(10, (seed, steps) -> {
+        Seeds.of(test).run(TestSize.of(3, 10), (seed, steps) -> {
             for (byte[] bytes : oneOfEachEncoded(new Generated(seed))) {
                 for (int length = 0; length < bytes.length; length++) {
                     decodeAsAnything(Arrays.copyOf(bytes, length), steps);

@@ -15,6 +15,7 @@ import io.whatnot.core.testing.Comparison;
 import io.whatnot.core.testing.Invariants;
 import io.whatnot.core.testing.Seeds;
 import io.whatnot.core.testing.StateComparison;
+import io.whatnot.core.testing.TestSize;
 import io.whatnot.core.testing.Workload;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -30,7 +31,7 @@ class ImageTest {
 
     @Test
     void aRestoredStateIsTheSameAndGoesOnIdentically(TestInfo test) {
-        Seeds.of(test).run(50, (seed, steps) -> {
+        Seeds.of(test).run(TestSize.of(15, 50), (seed, steps) -> {
             Workload workload = new Workload(seed);
             NamespaceStateMachine machine = machine(workload);
             byte[] image = image(machine.state());

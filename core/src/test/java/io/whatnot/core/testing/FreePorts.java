@@ -82,7 +82,7 @@ public final class FreePorts {
         for (int i = 0; i < BLOCKS; i++) {
             int first = FIRST + (int) ((start + i) % BLOCKS) * BLOCK_SIZE;
             try {
-                reservations.add(new ServerSocket(first, 1, InetAddress.getByName(LOOPBACK)));
+                reservations.add(new ServerSocket(first, 1, InetAddress.getLoopbackAddress()));
                 next = first + 1;
                 end = first + BLOCK_SIZE;
                 return;

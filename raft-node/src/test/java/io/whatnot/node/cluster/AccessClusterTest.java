@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -327,6 +328,7 @@ final class AccessClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void usersOutliveTheLossOfTheStateAndWorkGoesOnWhileALeaderDies() throws Exception {
         start(3);
         Credentials password = Credentials.password("bob", "bobs password");

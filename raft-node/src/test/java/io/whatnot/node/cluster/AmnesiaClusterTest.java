@@ -52,7 +52,7 @@ final class AmnesiaClusterTest {
         return NamespaceManager.builder()
                 .name("client")
                 .cluster("test")
-                .sessionTtl(Duration.ofSeconds(1))
+                .sessionTtl(Duration.ofSeconds(4))
                 .requestTimeout(PATIENCE)
                 .connect(cluster.endpoints());
     }

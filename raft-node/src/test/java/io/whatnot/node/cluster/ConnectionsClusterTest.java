@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Ten thousand connections that say nothing, or half of something, against a node in a process of its own. */
 @Tag("cluster")
+@Tag("benchmark")
 @Timeout(180)
 final class ConnectionsClusterTest {
     private static final int SILENT = 10_000;

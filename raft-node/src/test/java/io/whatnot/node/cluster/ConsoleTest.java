@@ -23,6 +23,7 @@ import java.util.logging.Level;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -275,6 +276,7 @@ final class ConsoleTest {
     }
 
     @Test
+    @Tag("thorough")
     void aHundredThousandElementsScroll() throws Exception {
         Namespace namespace = manager.namespace("large");
         List<CompletableFuture<?>> puts = new ArrayList<>();

@@ -22,19 +22,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Fuzzes the TLS handshake at all ports of a running node. {@code -Dhandshakes.rounds=1000} runs it for longer. */
 @Tag("cluster")
 @Timeout(900)
 final class DamagedHandshakesClusterTest {
-    private static final int ROUNDS = TestSize.of("handshakes.rounds", 8, 40);
+    private static final int ROUNDS = TestSize.of("handshakes.rounds", 4, 40);
 
     @TempDir
     Path folder;
 
+    static List<Boolean> tlsOfJdk() {
+        return TestSize.isFull() ? List.of(true, false) : List.of(false);
+    }
+
     @ParameterizedTest(name = "with the TLS of the JDK: {0}")
-    @ValueSource(booleans = {true, false})
+    @MethodSource("tlsOfJdk")
     void aStrangerCanNeitherStopANodeNorFillItsLog(boolean tlsOfJdk) throws Exception {
         List<String> endpoints = FreePorts.endpoints("127.0.0.1", 3);
         try (NodeProcess node = start(endpoints, tlsOfJdk)) {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 final class DescriptorShortageClusterTest {
     @Test
+    @Tag("thorough")
     void clientsThatAreThereGoOnAndNewOnesAreServedAsSoonAsThereAreDescriptorsAgain(@TempDir Path folder)
             throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start(folder, 3, List.of("-cp", jars(folder)))) {

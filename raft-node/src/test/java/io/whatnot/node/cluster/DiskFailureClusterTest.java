@@ -7,10 +7,12 @@ import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -19,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A leader whose disk takes no more: it stops and says so, the others go on, and what was acknowledged is there. */
 @Tag("cluster")
@@ -53,8 +55,12 @@ final class DiskFailureClusterTest {
         return IntStream.range(0, 3).filter(i -> i != node).toArray();
     }
 
+    static List<String> logs() {
+        return TestSize.isFull() ? List.of("memory", "rocksdb") : List.of("memory");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"memory", "rocksdb"})
+    @MethodSource("logs")
     void aLeaderThatCannotWriteItsMetadataStopsBeforeItSaysWhatHangsOnThemAndTheOthersGoOn(String log)
             throws Exception {
         cluster = ProcessCluster.start(folder, 3, "--raft.log=" + log);
@@ -89,6 +95,7 @@ final class DiskFailureClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void aLeaderWhoseDiskIsFullUnderTheLogStopsAndNothingAcknowledgedIsLost() throws Exception {
         cluster = ProcessCluster.start(folder, 3, "--raft.log=rocksdb");
         int leader = cluster.awaitLeader();

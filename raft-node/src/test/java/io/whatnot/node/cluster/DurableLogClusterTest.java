@@ -10,6 +10,7 @@ import io.whatnot.client.Put;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.testing.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,7 +66,7 @@ final class DurableLogClusterTest {
                 NamespaceManager writer = connect("writer")) {
             LeaseContext held = holder.namespace("shop").lease("/held").acquire();
             Load load = new Load(writer.namespace("shop"));
-            for (int round = 0; round < 2; round++) {
+            for (int round = 0; round < TestSize.of(1, 2); round++) {
                 int before = load.acknowledged.size();
                 int tokensBefore = load.tokens.size();
                 await().atMost(PATIENCE)
@@ -94,6 +95,7 @@ final class DurableLogClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void aNodeThatIsStartedAgainVotesAsOneThatRemembers() throws Exception {
         start();
         int leader = cluster.awaitLeader();
@@ -118,6 +120,7 @@ final class DurableLogClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void aRestartedNodeIsShownAsAFollowerOnlyWhenItHasAppliedItsLog() throws Exception {
         cluster = ProcessCluster.start(folder, 3, "--raft.log=rocksdb"); // no snapshot, so there is much to apply
         int leader = cluster.awaitLeader();
@@ -144,6 +147,7 @@ final class DurableLogClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void aNodeWhoseLogIsGoneIsOneWithoutMemoryUntilItIsTakenInAgain() throws Exception {
         start();
         int wiped = (cluster.awaitLeader() + 1) % 3;
@@ -176,6 +180,7 @@ final class DurableLogClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void aSnapshotThatIsDamagedIsToldAndNothingIsTakenFromIt() throws Exception {
         start();
         int leader = cluster.awaitLeader();

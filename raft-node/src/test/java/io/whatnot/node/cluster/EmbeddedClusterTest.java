@@ -64,7 +64,7 @@ final class EmbeddedClusterTest {
         NamespaceManager instance = NamespaceManager.builder()
                 .cluster("shop")
                 .name(self)
-                .sessionTtl(Duration.ofSeconds(2)) // who lost his memory grants nothing for so long
+                .sessionTtl(Duration.ofSeconds(4)) // who lost his memory grants nothing for so long
                 .withRaft(raft(self, founders))
                 .build();
         instances.add(instance);
@@ -416,6 +416,7 @@ final class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void withAccessControlTheOptionsNeedAnAdministrator() throws Exception {
         Path files = Files.createDirectory(folder.resolve("certificates"));
         TrialAuthority authority = TrialAuthority.in(files);

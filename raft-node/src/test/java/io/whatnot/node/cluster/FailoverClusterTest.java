@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * machine; one run shows no more than that it does not last long.
  */
 @Tag("cluster")
+@Tag("benchmark")
 @Timeout(600)
 final class FailoverClusterTest {
     private static final int CLIENTS = 4;

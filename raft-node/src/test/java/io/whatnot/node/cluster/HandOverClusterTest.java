@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What clients notice of a planned hand-over of leadership, with three processes. */
 @Tag("cluster")
+@Tag("benchmark")
 @Timeout(180)
 final class HandOverClusterTest {
     private static final int WARM_UP = 4;

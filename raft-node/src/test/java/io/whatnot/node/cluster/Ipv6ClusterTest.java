@@ -40,6 +40,7 @@ final class Ipv6ClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void threeNodesAtIpv6AddressesGoOnWithoutTheirLeaderAndTakeItBackBySnapshot() throws Exception {
         try (ProcessCluster cluster =
                 ProcessCluster.startAt(LOOPBACK, folder, 3, "--raft.log=memory", "--raft.snapshotEntries=100")) {

@@ -118,6 +118,7 @@ final class MembershipClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void aFollowerThatIsRemovedSaysSoAndStopsAndTheOthersGoOn() throws Exception {
         cluster = TestCluster.startToGrow(folder, 3, 3, 0);
         int removed = followerOf(cluster.awaitLeader());
@@ -238,6 +239,7 @@ final class MembershipClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void allFoundersCanBeReplacedAndClientsThatKnewThemAloneFindTheOthers() throws Exception {
         cluster = TestCluster.startToGrow(folder, 3, 6, 0);
         List<WatchEvent> seen = Collections.synchronizedList(new ArrayList<>());
@@ -271,6 +273,7 @@ final class MembershipClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void nobodyIsChangedWhileAnotherVoterIsAwayAndTheRefusalNamesIt() throws Exception {
         cluster = TestCluster.startToGrow(folder, 3, 4, 0);
         int leader = cluster.awaitLeader();
@@ -420,6 +423,7 @@ final class MembershipClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void theAutopilotReplacesNobodyWhereTheRestWouldBeNoQuorum() throws Exception {
         cluster = TestCluster.startToGrow(folder, 3, 4, 1_000);
         int leader = cluster.awaitLeader();

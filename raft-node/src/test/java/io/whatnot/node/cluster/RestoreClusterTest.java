@@ -16,12 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A backup and its restore on three nodes, of which one is killed. */
 @Timeout(180)
+@Tag("thorough")
 final class RestoreClusterTest {
     private static final int ELEMENTS = 5_000;
 

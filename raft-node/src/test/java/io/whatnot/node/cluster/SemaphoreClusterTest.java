@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A semaphore of three nodes, one of which dies, and what the others wrote down of its queue. */
 @Tag("cluster")
 @Timeout(120)
+@Tag("thorough")
 final class SemaphoreClusterTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")

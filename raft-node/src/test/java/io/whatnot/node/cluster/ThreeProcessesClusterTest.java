@@ -89,6 +89,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void tensOfThousandsOfRequestsOfANewClientAllSucceedThoughTheLeaderIsKilled() throws Exception {
         cluster = ProcessCluster.start(folder, 3);
         int leader = cluster.awaitLeader();
@@ -108,6 +109,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void aFollowerThatWasPausedHoldsUpNobodyAndCatchesUp() throws Exception {
         cluster = ProcessCluster.start(folder, 3);
         int leader = cluster.awaitLeader();
@@ -189,6 +191,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void aFollowerThatWasPausedDuringManySnapshotsGetsOnlyTheLatest() throws Exception {
         cluster = ProcessCluster.start(folder, 3, "--raft.log=memory", "--raft.snapshotEntries=100");
         int leader = cluster.awaitLeader();
@@ -214,6 +217,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void aReceivedSnapshotIsDeletedWhenTheFollowerHasANewerOne() throws Exception {
         cluster = ProcessCluster.start(folder, 3, "--raft.log=memory", "--raft.snapshotEntries=100");
         int leader = cluster.awaitLeader();
@@ -233,6 +237,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void aFollowerThatWasKilledIsTakenInAgainFromASnapshotAndServesTheSameState() throws Exception {
         cluster = ProcessCluster.start(folder, 3, "--raft.log=memory", "--raft.snapshotEntries=200");
         int leader = cluster.awaitLeader();
@@ -298,6 +303,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void whenAMajorityForgetsWhatTheSurvivorHasIsKeptUnderANewEpoch() throws Exception {
         cluster = ProcessCluster.start(folder, 3, "--raft.log=memory");
         int survivor = cluster.awaitLeader();
@@ -342,7 +348,7 @@ final class ThreeProcessesClusterTest {
         return NamespaceManager.builder()
                 .name(name)
                 .cluster("test")
-                .sessionTtl(Duration.ofSeconds(1))
+                .sessionTtl(Duration.ofSeconds(4))
                 .requestTimeout(Duration.ofSeconds(30))
                 .connect(cluster.endpoint(0) + "," + cluster.endpoint(1) + "," + cluster.endpoint(2));
     }
@@ -354,6 +360,7 @@ final class ThreeProcessesClusterTest {
      */
     @Test
     @Timeout(3_600)
+    @Tag("thorough")
     void whoWasPausedDoesNotWinByTheVoteOfOneThatForgotAndALossIsTold() throws Exception {
         cluster = ProcessCluster.start(folder, 3, "--raft.log=memory");
         int runs = Integer.getInteger("amnesia.runs", 1);
@@ -399,6 +406,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void aLeaderThatIsAskedToStopHandsOverFirstAndEndsWell() throws Exception {
         cluster = ProcessCluster.start(folder, 3);
         int leader = cluster.awaitLeader();

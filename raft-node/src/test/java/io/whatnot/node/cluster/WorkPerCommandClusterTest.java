@@ -22,7 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
  * these hardly do, and show when batches fall apart or a thread is woken for each command.
  */
 @Tag("cluster")
-@Timeout(120)
+@Tag("benchmark")
+@Timeout(300)
 final class WorkPerCommandClusterTest {
     private static final int WORKERS = 64;
     private static final long COMMANDS = 50_000;
@@ -64,7 +65,9 @@ final class WorkPerCommandClusterTest {
     }
 
     private static V1.StatusReply statusAfter(long commands, ProcessCluster cluster, int node) {
-        await().pollInterval(Duration.ofMillis(500)).until(() -> cluster.counter(node, "requests_applied") >= commands);
+        await().atMost(Duration.ofMinutes(2))
+                .pollInterval(Duration.ofMillis(500))
+                .until(() -> cluster.counter(node, "requests_applied") >= commands);
         return cluster.status(node).orElseThrow();
     }
 

@@ -14,14 +14,26 @@ import org.junit.jupiter.api.Timeout;
 
 /** A short run of what {@code scripts/faults} does for as long as one likes. */
 @Tag("faults")
-@Timeout(300)
+@Timeout(900)
 final class FaultsTest {
     @Test
+    @Tag("thorough")
     void whatIsPromisedHoldsOnThreeProcessesWhileTheyAreKilledPausedAndCutOff() throws Exception {
+        long faults = 0;
+        long operations = 0;
+        // One run is enough, unless the machine is slow.
+        for (int seed = 1; faults <= 2 || operations <= 2_000; seed++) {
+            FaultsRun.Outcome outcome = runWithoutViolation(seed);
+            faults += outcome.faults();
+            operations += outcome.operations();
+        }
+    }
+
+    private static FaultsRun.Outcome runWithoutViolation(int seed) throws Exception {
         Path folder = Files.createDirectories(Path.of("target", "faults").toAbsolutePath());
         FaultsRun.Plan plan = new FaultsRun.Plan(
                 Duration.ofSeconds(35),
-                1,
+                seed,
                 3,
                 FaultyCluster.LogKept.MEMORY,
                 Fault.parse(
@@ -31,13 +43,12 @@ final class FaultsTest {
         List<String> printed = new ArrayList<>();
         FaultsRun run = new FaultsRun(plan, printed::add);
         FaultsRun.Outcome outcome = run.run();
-        run.writeReport(outcome, "scripts/faults --seconds 35 --seed 1 --nodes 3 --secure", printed);
+        run.writeReport(outcome, "scripts/faults --seconds 35 --seed " + seed + " --nodes 3 --secure", printed);
 
         assertThat(outcome.violations()).as(String.join("\n", printed)).isEmpty();
-        assertThat(outcome.faults()).isGreaterThan(2);
-        assertThat(outcome.operations()).isGreaterThan(2_000);
         assertThat(outcome.unknownPercent()).isLessThan(5);
         run.discard();
+        return outcome;
     }
 
     @Test

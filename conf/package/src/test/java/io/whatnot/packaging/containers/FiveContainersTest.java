@@ -1,6 +1,10 @@
 package io.whatnot.packaging.containers;
 
+import org.junit.jupiter.api.Tag;
+
 /** With five nodes. */
+@Tag("thorough")
+@Tag("five-containers")
 final class FiveContainersTest extends ContainersTest {
     FiveContainersTest() {
         super(5);

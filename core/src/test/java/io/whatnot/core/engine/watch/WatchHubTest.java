@@ -21,6 +21,7 @@ import io.whatnot.core.state.Applied;
 import io.whatnot.core.wire.StreamFailure;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -789,6 +790,7 @@ class WatchHubTest {
     }
 
     @Test
+    @Tag("thorough")
     void aClientThatStartsAndStopsWatchesAndNeverReadsIsCutOff() {
         client.stream.ready = false;
         for (int i = 0; i < 3_000_000 && client.stream.end == null; i++) {

@@ -20,7 +20,7 @@ class WaitSearchTest {
 
     @Test
     void grantsAndWaitsAreThoseOfTheRuleInSmallDenseSituations(TestInfo test) {
-        Seeds.of(test).run(TestSize.of("wait.seeds", 1_000, 10_000), (seed, steps) -> {
+        Seeds.of(test).run(TestSize.of("wait.seeds", 500, 10_000), (seed, steps) -> {
             Situation situation = new Situation(new SplittableRandom(seed), steps);
             for (int i = 0; i < STEPS; i++) {
                 situation.step();

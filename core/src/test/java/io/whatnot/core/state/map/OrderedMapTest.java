@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whatnot.core.model.SubPath;
 import io.whatnot.core.testing.Seeds;
 import io.whatnot.core.testing.Steps;
+import io.whatnot.core.testing.TestSize;
 import java.util.ArrayList;
 import java.util.ConcurrentModificationException;
 import java.util.Iterator;
@@ -24,12 +25,12 @@ class OrderedMapTest {
 
     @Test
     void doesWhatATreeMapDoesAndKeepsEveryPublishedVersion(TestInfo test) {
-        Seeds.of(test).run(100, (seed, steps) -> run(OrderedMap.empty(), seed, steps));
+        Seeds.of(test).run(TestSize.of(20, 100), (seed, steps) -> run(OrderedMap.empty(), seed, steps));
     }
 
     @Test
     void abbreviatedKeysChangeNoResult(TestInfo test) {
-        Seeds.of(test).run(100, (seed, steps) -> {
+        Seeds.of(test).run(TestSize.of(20, 100), (seed, steps) -> {
             int keysWithOneNumber = 1 << Math.floorMod(seed, 7);
             run(OrderedMap.empty(Integer::compare, key -> key / keysWithOneNumber), seed, steps);
         });

@@ -3,6 +3,7 @@ package io.whatnot.node.raft.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.whatnot.core.testing.TestSize;
 import io.whatnot.node.raft.transport.RaftNodeOptions;
 import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.transport.RaftRpcServer;
@@ -97,13 +98,14 @@ final class GossipTest {
     }
 
     @Test
-    void tenNodesFindEachOtherFromOneSeedAndNoticeThatTheSeedIsGone() throws IOException {
-        List<Node> ten = start(10);
-        awaitOthers(ten, 9, "each of ten knows the others");
+    void nodesFindEachOtherFromOneSeedAndNoticeThatTheSeedIsGone() throws IOException {
+        int count = TestSize.of(4, 10);
+        List<Node> all = start(count);
+        awaitOthers(all, count - 1, "each knows the others");
 
-        ten.get(0).vanish();
+        all.get(0).vanish();
 
-        awaitOthers(ten.subList(1, 10), 8, "nobody counts the killed one any more");
+        awaitOthers(all.subList(1, count), count - 2, "nobody counts the killed one any more");
     }
 
     @Test

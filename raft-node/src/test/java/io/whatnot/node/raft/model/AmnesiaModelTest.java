@@ -8,6 +8,7 @@ import io.whatnot.node.raft.model.Bounds.Configuration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -43,6 +44,7 @@ class AmnesiaModelTest {
 
     @ParameterizedTest
     @MethodSource("bounds")
+    @Tag("thorough")
     void threeVotersKeepEveryPromiseInEveryStateAndCanAlwaysElectALeaderAgain(Bounds bounds) {
         Exploration.Result result = Exploration.withRecovery(new Model(bounds, Set.of(), NONE), STATES);
         System.out.println(result.print());
@@ -106,6 +108,7 @@ class AmnesiaModelTest {
 
     @ParameterizedTest
     @MethodSource("removedRules")
+    @Tag("thorough")
     void withoutAnyOneRuleAPromiseIsBroken(Rule rule, Bounds bounds, int steps, String broken) {
         Exploration.Result result = Exploration.of(new Model(bounds, Set.of(rule), NONE), STATES);
         System.out.println("without " + rule + ": " + result.print());
@@ -118,6 +121,7 @@ class AmnesiaModelTest {
     @EnumSource(
             value = Rule.class,
             names = {"CONDITIONAL_VOTE_ON_DISK", "REJOINED_NOT_BEFORE_START"})
+    @Tag("thorough")
     void nothingDependsOnARuleThatIsThereForCautionOnly(Rule rule) {
         Exploration.Result result = Exploration.of(new Model(Bounds.of(3, 3, 2, 1), Set.of(rule), NONE), STATES);
         System.out.println("without " + rule + ": " + result.print());
@@ -131,6 +135,7 @@ class AmnesiaModelTest {
     @EnumSource(
             value = Variation.class,
             names = {"AMNESIAC_MAY_WIN_BY_QUORUM", "AMNESIACS_ACKNOWLEDGE_NOTHING"})
+    @Tag("thorough")
     void whatMayBeDoneOtherwiseKeepsThePromises(Variation variation) {
         Exploration.Result result =
                 Exploration.withRecovery(new Model(Bounds.of(3, 3, 2, 1), Set.of(), Set.of(variation)), STATES);
@@ -149,6 +154,7 @@ class AmnesiaModelTest {
     }
 
     @Test
+    @Tag("thorough")
     void theLeadersOwnEntryMayComeFirstIfAmnesiaEndsWithTheEpoch() {
         Exploration.Result result = Exploration.of(
                 new Model(
@@ -172,6 +178,7 @@ class AmnesiaModelTest {
     }
 
     @Test
+    @Tag("thorough")
     void whereTheConfigurationBeforeTheLastCountsTooAChangeOfOneVoterKeepsThePromises() {
         Exploration.Result result = Exploration.of(
                 new Model(ONE_IS_REMOVED, Set.of(), Set.of(Variation.PREVIOUS_CONFIGURATION_COUNTS)), STATES);
