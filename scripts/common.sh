@@ -22,10 +22,13 @@ is_built() {
 
 # Whether "./mvnw verify" or the like has made all programs, of what is in these folders now. The first module's jar is the oldest.
 is_packaged() {
-  local first last
+  local first samples cli
   first=$(ls -t "$root"/core/target/whatnot-core-*-SNAPSHOT.jar 2>/dev/null | head -n 1)
-  last=$(ls -t "$root"/client-sdk/samples/target/whatnot-samples-*.jar 2>/dev/null | head -n 1)
-  [ -n "$first" ] && [ "$last" -nt "$first" ] && [ -z "$(cd "$root" && find pom.xml "$@" \( -path '*/target' -o -path '*/node_modules' \) -prune -o -type f -newer "$first" -print -quit)" ]
+  # Modules are built side by side, so either of these can be the last.
+  samples=$(ls -t "$root"/client-sdk/samples/target/whatnot-samples-*.jar 2>/dev/null | head -n 1)
+  cli=$(ls -t "$root"/client-sdk/cli/target/whatnot-cli-*.jar 2>/dev/null | head -n 1)
+  [ -n "$first" ] && [ "$samples" -nt "$first" ] && [ "$cli" -nt "$first" ] &&
+    [ -z "$(cd "$root" && find pom.xml "$@" \( -path '*/target' -o -path '*/node_modules' \) -prune -o -type f -newer "$first" -print -quit)" ]
 }
 
 # build STAMP ARGUMENT...: runs Maven with these arguments, without tests, and writes the stamp.
@@ -41,6 +44,12 @@ build() {
     die "The build failed; the whole log is $log"
   fi
   mv "$stamp.started" "$stamp"
+}
+
+# maven_without_compiling ARGUMENT...: runs Maven on a checkout that is built and up to date.
+maven_without_compiling() {
+  (cd "$root" && ./mvnw -B -ntp -Dspotless.check.skip -Denforcer.skip -Dprotobuf.skip -Dmaven.main.skip -Dmaven.resources.skip \
+    -Dmaven.compiler.useIncrementalCompilation=false "$@")
 }
 
 # alone COMMAND...: waits until no other build runs in this folder, and runs the command. Two builds at the same time would break each other.
@@ -79,21 +88,20 @@ ensure_built() {
 
 # The same for the tests that scripts run.
 ensure_tests_built() {
-  is_built tests-built core client-sdk || alone build tests-built -pl client-sdk -am package
+  is_packaged core client-sdk || is_built tests-built core client-sdk || alone build tests-built -pl client-sdk -am package
 }
 
 # The same for the tests of nodes.
 ensure_fault_tests_built() {
-  is_built fault-tests-built core raft-node client-sdk ||
-    alone build fault-tests-built -pl raft-node -am \
-      test-compile dependency:build-classpath -Dmdep.outputFile=target/test-class-path
+  is_packaged core raft-node client-sdk || is_built fault-tests-built core raft-node client-sdk ||
+    alone build fault-tests-built -pl raft-node -am test-compile
 }
 
 # prepare_measurement NAME [PARENT]: builds the load generators, and creates the folder $work in PARENT (target). The cluster in it, the generator and the folder end with the script.
 prepare_measurement() {
   ensure_built
   is_built generators-built core raft-node client-sdk ||
-    alone build generators-built -pl client-sdk/cli -am test-compile dependency:build-classpath -Dmdep.outputFile=target/test-class-path
+    alone build generators-built -pl client-sdk/cli -am test-compile
   work=$(mktemp -d "${2:-$root/target}/$1-XXXXXX")
   cluster_dir=$work/whatnot
   export WHATNOT_CLUSTER_DIR=$cluster_dir
