@@ -222,7 +222,9 @@ final class RaftLogTest {
         CountDownLatch failed = new CountDownLatch(1);
         try {
             closing.start();
-            await().until(() -> Stream.of(closing.getStackTrace())
+            // A thread of JRaft waits for the end too. The first of the two gets that far, and blocks the other.
+            await().until(() -> Thread.getAllStackTraces().values().stream()
+                    .flatMap(Stream::of)
                     .anyMatch(call -> call.getClassName().endsWith(".FSMCallerImpl")
                             && call.getMethodName().equals("join")));
             System.setErr(new PrintStream(logged, true, StandardCharsets.UTF_8));
