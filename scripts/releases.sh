@@ -22,7 +22,7 @@ built_release() {
 }
 
 build_release() {
-  local commit=$1 folder=$2 package=''
+  local commit=$1 folder=$2 modules=()
   [ ! -f "$folder/built" ] || return 0 # another process has built it while we waited
   git -C "$root" cat-file -e "$commit^{commit}" 2>/dev/null ||
     die "The release $commit is not in the history of $root. Use a full clone, or run: git fetch --unshallow"
@@ -33,8 +33,8 @@ build_release() {
   git -C "$root" archive "$commit" -- . ':(glob,exclude)**/src/test/**' | tar -x -C "$folder" || return
   # The first release runs its static analysis even without tests. That takes longer than the compiler, and changes no class.
   sed -i.original '/-Xplugin:ErrorProne/d' "$folder/pom.xml"
-  [ ! -f "$folder/conf/package/pom.xml" ] || package=',!conf/package'
-  if ! (cd "$folder" && MAVEN_OPTS='-XX:TieredStopAtLevel=1 -XX:+UseParallelGC' ./mvnw -B -ntp -pl '!client-sdk/samples'"$package" -DskipTests \
+  [ ! -f "$folder/conf/package/pom.xml" ] || modules=(-pl '!conf/package')
+  if ! (cd "$folder" && MAVEN_OPTS='-XX:TieredStopAtLevel=1 -XX:+UseParallelGC' ./mvnw -B -ntp ${modules[@]+"${modules[@]}"} -DskipTests \
     -Dspotless.check.skip -Denforcer.skip -Dmaven.source.skip package) >"$folder.log" 2>&1; then
     tail -n 40 "$folder.log"
     die "The release $commit could not be built; the whole log is $folder.log"
