@@ -4,7 +4,6 @@ import org.junit.jupiter.api.Tag;
 
 /** With five nodes. */
 @Tag("thorough")
-@Tag("five-containers")
 final class FiveContainersTest extends ContainersTest {
     FiveContainersTest() {
         super(5);
