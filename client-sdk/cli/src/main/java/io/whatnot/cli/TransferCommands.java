@@ -1,5 +1,6 @@
 package io.whatnot.cli;
 
+import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -34,6 +35,15 @@ final class TransferCommands {
             }
             return name;
         }
+
+        /** A file name is also a valid name of a namespace, so the mistake shows only in an empty result. */
+        int report(long count, String verb, Optional<Path> file) {
+            err().println(count + " elements " + verb);
+            if (count == 0 && file.isEmpty() && argument.orElse("").contains(".")) {
+                err().println("\"" + argument.get() + "\" was taken as a namespace; name a file with --file");
+            }
+            return 0;
+        }
     }
 
     /** Writes a namespace down. */
@@ -51,17 +61,17 @@ final class TransferCommands {
             String name = namespace();
             long count;
             try (NamespaceManager manager = connection().open()) {
+                Namespace namespace = manager.namespace(name); // checks the name before the file is replaced
                 if (file.isPresent()) {
                     try (OutputStream out = Files.newOutputStream(file.get())) {
-                        count = manager.namespace(name).exportTo(out);
+                        count = namespace.exportTo(out);
                     }
                 } else {
                     // System.out would hide that something could not be written.
-                    count = manager.namespace(name).exportTo(new FileOutputStream(FileDescriptor.out));
+                    count = namespace.exportTo(new FileOutputStream(FileDescriptor.out));
                 }
             }
-            err().println(count + " elements exported");
-            return 0;
+            return report(count, "exported", file);
         }
     }
 
@@ -87,8 +97,7 @@ final class TransferCommands {
                     count = manager.namespace(name).importFrom(System.in);
                 }
             }
-            err().println(count + " elements imported");
-            return 0;
+            return report(count, "imported", file);
         }
     }
 }

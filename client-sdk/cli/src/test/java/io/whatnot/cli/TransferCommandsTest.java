@@ -98,6 +98,20 @@ final class TransferCommandsTest {
         assertThat(Path.of(file)).hasContent("kept");
     }
 
+    @Test
+    void aWrongNameIsRefusedBeforeTheFileIsTouched() throws IOException {
+        Path file = Files.writeString(folder.resolve("kept"), "kept");
+        assertThat(run("export", "bad name", "--file", file.toString()).code).isEqualTo(Whatnot.WRONG_USAGE);
+        assertThat(file).hasContent("kept");
+    }
+
+    @Test
+    void anArgumentThatLooksLikeAFileIsPointedOutIfItHasNoElements() {
+        assertThat(run("export", "out.jsonl"))
+                .isEqualTo(new Ran(
+                        0, "0 elements exported\n\"out.jsonl\" was taken as a namespace; name a file with --file\n"));
+    }
+
     private String exported(String... arguments) {
         Path file = folder.resolve("export");
         List<String> all = new ArrayList<>(List.of(arguments));
