@@ -77,6 +77,15 @@ build_programs() {
   build built package -pl '!conf/package,!client-sdk/api-check' # they take long, and contain no program
 }
 
+# test_nodes MAVEN_OPTION...: runs the selected tests of raft-node, whatever their tags. Fails if the options select none.
+test_nodes() {
+  local log=$root/target/test-nodes.log
+  is_there || alone build_programs
+  mkdir -p "$root/target"
+  maven_without_compiling -pl raft-node -am -Dtests.excluded=none -Dsurefire.failIfNoSpecifiedTests=false "$@" test | tee "$log"
+  grep -q 'Tests run: [1-9]' "$log" || die "No test matches these options: $*"
+}
+
 # Builds the programs if they are missing or out of date. With WHATNOT_CLASS_PATH it builds nothing, and uses the programs there.
 ensure_built() {
   [ -z "${WHATNOT_CLASS_PATH:-}" ] || return 0
