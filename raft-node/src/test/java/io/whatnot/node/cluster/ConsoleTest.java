@@ -110,10 +110,11 @@ final class ConsoleTest {
         browser.get("http://" + addresses.get(node) + "/#/" + place);
     }
 
+    /** In one script, because the page may replace an element between two calls. */
     private static String text(String selector) {
-        return browser.findElements(By.cssSelector(selector)).stream()
-                .map(each -> String.valueOf(each.getDomProperty("textContent")))
-                .reduce("", (all, one) -> all + one + "\n");
+        return String.valueOf(browser.executeScript(
+                "return [...document.querySelectorAll(arguments[0])].map(each => each.textContent + '\\n').join('')",
+                selector));
     }
 
     private static void awaitText(String selector, String... contents) {
