@@ -1,0 +1,134 @@
+package io.whatnot.core.platform;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The platform that runs the instances of a service, as one instance sees it. It lists the instances. If it can, it also
+ * proves that a process has ended, and keeps a small record. With both, a cluster begins and outlives the crash of a
+ * majority without an operator. Applications use or implement {@code Peers}, which extends this interface.
+ *
+ * <p>A wrong list only causes delays, unless {@link #trustedAfter} is set. A wrong proof can cause two clusters, and so
+ * can a record that is lost.
+ *
+ * <p>Methods may block for a few seconds, and may be called by several threads. A call that throws is repeated, and the
+ * exception's message is logged, so it should name the way out.
+ */
+public interface Platform {
+    /**
+     * Names the set of instances, such as "the pods with app=shop". It is the same in all instances of a service, and
+     * tells two services apart that use one name for their clusters by mistake. Does not block.
+     */
+    String service();
+
+    /**
+     * This instance's endpoint for clients, {@code host:port}. The next port is for the other instances. Called once, at
+     * the start, unless the variable {@code WHATNOT_ADDRESS} has the endpoint.
+     */
+    String ownEndpoint() throws IOException;
+
+    /** The endpoints of all instances that may be running, ready or not, including this one. */
+    List<String> endpoints() throws IOException;
+
+    /** Describes this process, so that other instances can ask for its {@linkplain #fateOf fate}. */
+    default Identity identify() throws IOException {
+        return Identity.UNKNOWN;
+    }
+
+    /**
+     * Whether a process has ended for ever. A time-out, a refused connection and absence from a list prove nothing.
+     *
+     * @param process what {@link #identify} returned in that process
+     */
+    default Fate fateOf(Identity process) throws IOException {
+        return Fate.unknown("this platform can't prove that a process has ended");
+    }
+
+    /** Where the record of the cluster with this name is kept; empty if the platform has no such place. Does not block. */
+    default Optional<RecordStore> recordOf(String cluster) {
+        return Optional.empty();
+    }
+
+    /**
+     * For a platform without a record: a process counts as ended when {@link #endpoints} has left it out for this time.
+     * Without that, only an operator can found a cluster, or let it go on without a majority. Does not block.
+     */
+    default Optional<Duration> trustedAfter() {
+        return Optional.empty();
+    }
+
+    /**
+     * A process, as its platform knows it. Each text has at most {@link #LENGTH_MAX} characters, and is empty if unknown.
+     *
+     * @param sandbox a unique id of what owns the process's ports, such as the UID of a pod. When another process of the
+     *     same sandbox answers at its endpoint, the process has ended
+     * @param evidence whatever else {@link #fateOf} needs
+     * @param machine voters are spread over machines
+     * @param zone voters are spread over zones
+     */
+    record Identity(String sandbox, String evidence, String machine, String zone) {
+        /** The limit of each text. */
+        public static final int LENGTH_MAX = 1_024;
+
+        /** A process of which the platform knows nothing. */
+        public static final Identity UNKNOWN = new Identity("", "", "", "");
+
+        /** Checks the lengths. */
+        public Identity {
+            for (String text : List.of(sandbox, evidence, machine, zone)) {
+                if (text.length() > LENGTH_MAX) {
+                    throw new IllegalArgumentException("a text of an identity has " + text.length()
+                            + " characters; shorten it to at most " + LENGTH_MAX);
+                }
+            }
+        }
+    }
+
+    /**
+     * What is known of a process.
+     *
+     * @param hasEnded whether it is certain that the process will never run again
+     * @param reason for the log: the proof, or what is known and what would give a proof
+     */
+    record Fate(boolean hasEnded, String reason) {
+        /** Checks for null. */
+        public Fate {
+            Objects.requireNonNull(reason, "reason must not be null");
+        }
+
+        /** The process will never run again. */
+        public static Fate ended(String proof) {
+            return new Fate(true, proof);
+        }
+
+        /** The process may still run. */
+        public static Fate unknown(String why) {
+            return new Fate(false, why);
+        }
+    }
+
+    /**
+     * Keeps one text of a few kilobytes, for longer than any instance lives. Writes must be atomic: of two writes that
+     * expect the same version, at most one succeeds. A read may be stale. After an exception, a write may have happened.
+     */
+    interface RecordStore {
+        /** The record; empty if there is none. */
+        Optional<Version> read() throws IOException;
+
+        /** Creates the record. Returns false if there is one. */
+        boolean create(String text) throws IOException;
+
+        /** Replaces exactly this version. Returns false if the record was changed or deleted since. */
+        boolean replace(Version read, String text) throws IOException;
+
+        /**
+         * One version of the record.
+         *
+         * @param tag differs from that of all other versions, also those of a record that was deleted
+         */
+        record Version(String text, String tag) {}
+    }
+}
