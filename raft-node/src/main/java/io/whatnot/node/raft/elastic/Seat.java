@@ -55,6 +55,7 @@ public interface Seat extends AutoCloseable {
      *
      * @param leader null if it knows none
      * @param serves whether it leads, has committed an entry of its term, and has begun the generation's epoch
+     * @param isSettled whether it serves, its lineup is committed, and no change of it is under way
      * @param lineup the latest configuration in its log or snapshot, committed or not
      * @param lastTerm the term of the last entry in its log or snapshot
      * @param level the feature level of its state
@@ -64,13 +65,14 @@ public interface Seat extends AutoCloseable {
             long term,
             @Nullable MemberId leader,
             boolean serves,
+            boolean isSettled,
             Lineup lineup,
             long lastTerm,
             long lastIndex,
             long appliedIndex,
             int level,
             boolean hasHolders) {
-        public static final Status EMPTY = new Status(0, null, false, Lineup.NONE, 0, 0, 0, 0, false);
+        public static final Status EMPTY = new Status(0, null, false, false, Lineup.NONE, 0, 0, 0, 0, false);
     }
 
     /** What a seat needs of its instance. Called on any thread; no method blocks. */
