@@ -3,6 +3,7 @@ package io.whatnot.client;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
@@ -52,17 +53,18 @@ final class ArchitectureTest {
     private static final String WIRE = INSIDE + ".wire..";
 
     /** The packages of the SDK's inside, each with those that it may use. The facade may use them all. */
-    private static final Map<String, List<String>> LAYERS = Map.of(
-            "base", List.of(),
-            "wire", List.of("base"),
-            "callback", List.of("base"),
-            "connection", List.of("base"),
-            "session", List.of("connection", "callback", "base"),
-            "lease", List.of("session", "connection", "callback", "base"),
-            "watch", List.of("connection", "callback", "base"),
-            "recipe", List.of("watch", "callback", "base"),
-            "backup", List.of("session", "base"),
-            "embedded", List.of("wire", "base"));
+    private static final Map<String, List<String>> LAYERS = Map.ofEntries(
+            Map.entry("base", List.of()),
+            Map.entry("peers", List.of()),
+            Map.entry("wire", List.of("base")),
+            Map.entry("callback", List.of("base")),
+            Map.entry("connection", List.of("base")),
+            Map.entry("session", List.of("connection", "callback", "base")),
+            Map.entry("lease", List.of("session", "connection", "callback", "base")),
+            Map.entry("watch", List.of("connection", "callback", "base")),
+            Map.entry("recipe", List.of("watch", "callback", "base")),
+            Map.entry("backup", List.of("session", "base")),
+            Map.entry("embedded", List.of("wire", "base")));
 
     private static final JavaClasses SDK = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -113,16 +115,17 @@ final class ArchitectureTest {
                 && !name.startsWith("java.")
                 && !name.equals("com.sun.net.httpserver") // which the JDK exports, too
                 && !name.equals(API)
-                && !name.equals("io.whatnot.core.model");
+                && !name.equals("io.whatnot.core.model")
+                && !name.equals("io.whatnot.core.platform");
     }
 
     @Test
-    void theApiKnowsTheInsideWhereManagersAreMadeAlone() {
+    void theApiKnowsTheInsideWhereManagersAndPeersAreMadeAlone() {
         noClasses()
                 .that()
                 .resideInAPackage(API)
                 .and()
-                .doNotBelongToAnyOf(NamespaceManager.class)
+                .doNotBelongToAnyOf(NamespaceManager.class, Peers.class)
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.whatnot.client.internal..")
@@ -135,6 +138,7 @@ final class ArchitectureTest {
                 .should()
                 .beFreeOfCycles()
                 .ignoreDependency(NamespaceManager.class, ManagerBuilder.class) // the only way in
+                .ignoreDependency(equivalentTo(Peers.class), resideInAPackage(INSIDE + ".peers"))
                 .check(SDK);
     }
 
