@@ -28,6 +28,18 @@ public interface NamespaceManager extends AutoCloseable {
         return builder().connect(endpoints);
     }
 
+    /**
+     * Makes this process an instance of an elastic cluster: the instances of your service form the cluster, however they come
+     * and go, and need no folder. Returns at once; requests wait for the cluster. Needs the module {@code whatnot-embedded}.
+     * For options and exceptions, see {@link Builder#withPeers} and {@link Builder#build}.
+     *
+     * @param cluster the name of the cluster, the same in all instances
+     * @param peers how the instances find each other
+     */
+    static NamespaceManager elastic(String cluster, Peers peers) {
+        return builder().cluster(cluster).withPeers(peers).build();
+    }
+
     /** Creates a manager with options. */
     static Builder builder() {
         return new ManagerBuilder();
@@ -89,6 +101,8 @@ public interface NamespaceManager extends AutoCloseable {
      * {@code runOnce}. It keeps their leases until they have ended, so the next holder does not start earlier. It waits for them
      * no longer than their leases can last, and at most 30 s. It does not wait for a function that itself calls this method. If the
      * calling thread is interrupted while functions run, this method returns, and the client closes in the background.
+     *
+     * <p>An instance of an {@linkplain #elastic elastic} cluster then hands its part to the others. This can take up to 20 s.
      */
     @Override
     void close();
@@ -152,7 +166,7 @@ public interface NamespaceManager extends AutoCloseable {
          * SLF4J. Each message begins with the name of the class that logs it.
          *
          * <p>Code that managers share with nodes still logs by SLF4J: the timer, the files for TLS, and the network libraries. So
-         * does a node in this process, of {@link #withRaft} or {@link #local}.
+         * does a node in this process, of {@link #withPeers}, {@link #withRaft} or {@link #local}.
          *
          * @param logger any thread may call it, even while other threads of the manager wait. So it must return soon, and must
          *     not use the manager. Its exceptions are logged by SLF4J. Default: SLF4J, with a logger for each class
@@ -181,8 +195,40 @@ public interface NamespaceManager extends AutoCloseable {
         NamespaceManager local();
 
         /**
-         * Runs a node in this process, so that the application's instances form the cluster. Needs the module {@code
-         * whatnot-raft-node} on the class path. Call {@link #build} at the end.
+         * Makes this process an instance of an elastic cluster, which grows and shrinks with your service. Needs {@link
+         * #cluster}, and the module {@code whatnot-embedded} or {@code whatnot-raft-node}. Call {@link #build} at the end.
+         *
+         * <p>An instance listens at its {@linkplain #withAddress address} and at the next port. Unless that is a loopback address,
+         * it needs the text that {@code whatnot secret} prints: in the variable {@code WHATNOT_SECRET}, or by {@link #tls}. To do
+         * without, set the variable {@code WHATNOT_INSECURE} or the {@linkplain #withNodeSetting setting} {@code insecure} to true.
+         *
+         * <p>The instance leaves the cluster when you close the manager, or when the JVM shuts down, as on SIGTERM. The manager
+         * works until it is closed, so your own shutdown hooks can use it. Close it there; otherwise its locks stay until its
+         * session runs out.
+         */
+        default Builder withPeers(Peers peers) {
+            throw Unimplemented.method(this, "NamespaceManager.Builder.withPeers(Peers)");
+        }
+
+        /**
+         * The endpoint at which the other instances of {@link #withPeers} reach this one, {@code host:port}. Default: the
+         * variable {@code WHATNOT_ADDRESS}, or else what the peers find.
+         */
+        default Builder withAddress(String endpoint) {
+            throw Unimplemented.method(this, "NamespaceManager.Builder.withAddress(String)");
+        }
+
+        /**
+         * Sets a setting of the node in this process, by its name in a node's configuration file, such as {@code insecure},
+         * {@code tls.certificate} or {@code raft.electionTimeoutMillis}. {@link #build} checks it.
+         */
+        default Builder withNodeSetting(String name, String value) {
+            throw Unimplemented.method(this, "NamespaceManager.Builder.withNodeSetting(String, String)");
+        }
+
+        /**
+         * Runs a node in this process, so that instances with fixed addresses and folders form the cluster. Needs the module
+         * {@code whatnot-raft-node} on the class path. Call {@link #build} at the end.
          */
         default Builder withRaft(Raft raft) {
             throw Unimplemented.method(this, "NamespaceManager.Builder.withRaft(Raft)");
@@ -201,8 +247,8 @@ public interface NamespaceManager extends AutoCloseable {
         }
 
         /**
-         * Enables access control: unknown users have no access. Needs {@link Raft#tls}, and for this manager {@link #tls} with a
-         * certificate, or {@link #credentials}. Use the same names on all instances.
+         * Enables access control: unknown users have no access. Needs a secret; or {@link Raft#tls}, and for this
+         * manager {@link #tls} with a certificate, or {@link #credentials}. Use the same names on all instances.
          *
          * @param administrators the first administrators; {@link NamespaceManager#access} adds other users
          */
@@ -211,7 +257,7 @@ public interface NamespaceManager extends AutoCloseable {
         }
 
         /**
-         * A listener for audit records: changes, denied changes and logins that the node of {@link #withRaft} applies or refuses.
+         * A listener for audit records: changes, denied changes and logins that the node in this process applies or refuses.
          * Needs {@link #withAcls}. Runs on a thread of the node, one call at a time. If it blocks for too long, it misses
          * records, and then gets their number.
          */
@@ -220,7 +266,7 @@ public interface NamespaceManager extends AutoCloseable {
         }
 
         /**
-         * Lets the node of {@link #withRaft} log each step of each queue of locks and claims, by the logger {@code
+         * Lets the node in this process log each step of each queue of locks and claims, by the logger {@code
          * whatnot.queue}. Use it to find out why requests waited. Default: off.
          */
         default Builder withTrace() {
@@ -274,12 +320,12 @@ public interface NamespaceManager extends AutoCloseable {
         }
 
         /**
-         * Starts the node of {@link #withRaft}, and connects to it and to the other nodes. Returns before the cluster has
-         * started; the first requests wait for it. Closing the manager stops the node.
+         * Starts the node of {@link #withPeers} or {@link #withRaft}, and connects to it and to the other nodes. Returns before
+         * the cluster has started; the first requests wait for it. Closing the manager stops the node.
          *
          * @throws IllegalArgumentException if settings are wrong; the message lists all of them
-         * @throws IllegalStateException without {@link #withRaft}, or without its module
-         * @throws java.io.UncheckedIOException if the node's folder or its ports can't be used
+         * @throws IllegalStateException with neither or both of these options, or without the node's module
+         * @throws java.io.UncheckedIOException if the node's folder or its ports can't be used, or its address can't be found
          */
         default NamespaceManager build() {
             throw Unimplemented.method(this, "NamespaceManager.Builder.build()");

@@ -72,6 +72,8 @@ public final class ClientManager implements NamespaceManager {
     private @Nullable CompletableFuture<Void> ended;
     /** The client that sends admin commands; null if this client sends them itself. */
     private volatile @Nullable Supplier<NamespaceManager> operator;
+    /** Why the elastic node in this process has no cluster; empty if it has one, or if there is no such node. */
+    private volatile Supplier<String> waitsFor = () -> "";
 
     /**
      * Creates a client; normally called by {@link ManagerBuilder}. Time, threads, transport and randomness are
@@ -160,7 +162,11 @@ public final class ClientManager implements NamespaceManager {
 
     @Override
     public Health health() {
+        String waiting = waitsFor.get();
         return new Health(lock.get(() -> Optional.ofNullable(keeper.problem())
+                .map(problem -> waiting.isEmpty() || problem.equals(Errors.CLOSED)
+                        ? problem
+                        : "this instance has no cluster: " + waiting)
                 .or(() -> Optional.ofNullable(context.problems().summary()))));
     }
 
@@ -235,6 +241,12 @@ public final class ClientManager implements NamespaceManager {
     /** Sends admin commands through another client, because nodes accept them only from trusted clients. */
     void administerBy(Supplier<NamespaceManager> client) {
         operator = client;
+    }
+
+    /** Tells the client that its only configured endpoint is the elastic node in this process. */
+    void followOwnInstance(Supplier<String> waitsFor) {
+        this.waitsFor = waitsFor;
+        lock.run(view::followOwnInstance);
     }
 
     /** Whether the client has sent all that it has decided to send. A test clock must not run ahead of that. */

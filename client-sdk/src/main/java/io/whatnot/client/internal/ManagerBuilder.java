@@ -3,6 +3,7 @@ package io.whatnot.client.internal;
 import io.whatnot.client.Credentials;
 import io.whatnot.client.LossReason;
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.Peers;
 import io.whatnot.client.Prune;
 import io.whatnot.client.Raft;
 import io.whatnot.client.Recovered;
@@ -10,8 +11,10 @@ import io.whatnot.client.Tls;
 import io.whatnot.client.internal.base.ClientOptions;
 import io.whatnot.client.internal.base.Durations;
 import io.whatnot.client.internal.callback.CallbackExecutor;
+import io.whatnot.client.internal.embedded.ClusterOptions;
 import io.whatnot.client.internal.embedded.DeclaredState;
 import io.whatnot.client.internal.embedded.LazyManager;
+import io.whatnot.client.internal.embedded.NodeOptions;
 import io.whatnot.client.internal.embedded.OwnNode;
 import io.whatnot.client.internal.wire.InProcessWire;
 import io.whatnot.client.internal.wire.NettyChannels;
@@ -30,23 +33,18 @@ import io.whatnot.core.wire.TlsFiles;
 import io.whatnot.core.wire.Tokens;
 import io.whatnot.core.wire.Wire;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,8 +52,6 @@ import org.slf4j.LoggerFactory;
 /** Makes managers with threads, clocks and transports of their own. */
 public final class ManagerBuilder implements NamespaceManager.Builder {
     private static final long ELECTION_MILLIS = 500;
-    /** The highest rate that a cluster can be set to. */
-    private static final int RATE_MAX = 1_000_000;
 
     private static final int CLUSTER_NAME_MAX = 63;
     /** How many callbacks and listeners of one client may block before others wait for them. */
@@ -71,14 +67,8 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     private Tracing tracing = Tracing.NONE;
     private @Nullable Tls tls;
     private @Nullable Credentials credentials;
-    private @Nullable Raft raft;
-    private List<String> seeds = List.of();
-    private String @Nullable [] administrators;
-    private @Nullable Consumer<AuditRecord> audit;
-    private boolean trace;
-    private final Map<String, Long> settings = new TreeMap<>();
-    private @Nullable Boolean deadlockBreak;
-    private final Map<String, Prune> pruning = new TreeMap<>();
+    private final NodeOptions nodeOptions = new NodeOptions();
+    private final ClusterOptions clusterOptions = new ClusterOptions();
     private Consumer<Recovered> onRecovered = recovered -> {};
     private Consumer<LossReason> onSessionLost = reason -> {};
 
@@ -163,61 +153,62 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     }
 
     @Override
+    public NamespaceManager.Builder withPeers(Peers peers) {
+        nodeOptions.peers(peers);
+        return this;
+    }
+
+    @Override
+    public NamespaceManager.Builder withAddress(String endpoint) {
+        nodeOptions.address(endpoint);
+        return this;
+    }
+
+    @Override
+    public NamespaceManager.Builder withNodeSetting(String name, String value) {
+        nodeOptions.set(name, value);
+        return this;
+    }
+
+    @Override
     public NamespaceManager.Builder withRaft(Raft raft) {
-        this.raft = Objects.requireNonNull(raft, "raft must not be null");
+        nodeOptions.raft(raft);
         return this;
     }
 
     @Override
     public NamespaceManager.Builder withGossip(String... seeds) {
-        if (seeds.length == 0) {
-            throw new IllegalArgumentException(
-                    "there are no seeds; add at least the instance that creates the cluster");
-        }
-        this.seeds = Arrays.stream(seeds).map(Endpoints::checked).toList();
+        nodeOptions.seeds(seeds);
         return this;
     }
 
     @Override
     public NamespaceManager.Builder withAcls(String... administrators) {
-        this.administrators = administrators.clone();
+        nodeOptions.administrators(administrators);
         return this;
     }
 
     @Override
     public NamespaceManager.Builder onAudit(Consumer<AuditRecord> listener) {
-        this.audit = Objects.requireNonNull(listener, "listener must not be null");
+        nodeOptions.audit(listener);
         return this;
     }
 
     @Override
     public NamespaceManager.Builder withTrace() {
-        this.trace = true;
+        nodeOptions.set("queueLog", "true");
         return this;
     }
 
     @Override
     public NamespaceManager.Builder withRateLimit(LeasesOfEach each, int perSecond, int burst) {
-        String kind = switch (Objects.requireNonNull(each, "each must not be null")) {
-            case CLIENT_NAME -> "identity";
-            case SESSION -> "session";
-            case PATH -> "path";
-        };
-        settings.put(kind + "Rate", checkedRate("perSecond", perSecond));
-        settings.put(kind + "Burst", checkedRate("burst", burst));
+        clusterOptions.rateLimit(each, perSecond, burst);
         return this;
-    }
-
-    private static long checkedRate(String name, int rate) {
-        if (rate < 0 || rate > RATE_MAX) {
-            throw new IllegalArgumentException(name + " is " + rate + ", but must be from 0 to " + RATE_MAX);
-        }
-        return rate;
     }
 
     @Override
     public NamespaceManager.Builder withDeadlockBreak(boolean on) {
-        this.deadlockBreak = on;
+        clusterOptions.deadlockBreak(on);
         return this;
     }
 
@@ -228,7 +219,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
                     "the policy for " + path + " names a lease, but the option has no lease; remove lease(...)");
         }
         ClientNamespace.setting("any", path, policy, 0); // validates the policy by the cluster's rules
-        pruning.put(path, policy);
+        clusterOptions.pruning(path, policy);
         return this;
     }
 
@@ -253,50 +244,34 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
 
     @Override
     public NamespaceManager build() {
-        Raft own = raft;
-        if (own == null) {
-            throw new IllegalStateException(
-                    "build() starts a node in this process, and needs withRaft(...). To use an existing"
-                            + " cluster, call connect(...); for a local namespace, call local()");
+        NodeOptions.Plan plan = nodeOptions.plan(cluster, System.getenv());
+        if (tls == null) {
+            tls = plan.clientTls();
         }
-        if (!seeds.isEmpty()) {
-            own = own.set("gossip.seeds", seeds.stream().map(Raft::forNodes).collect(Collectors.joining(",")));
-        }
-        if (administrators != null) {
-            own = own.set("access.administrators", String.join(",", administrators));
-        }
-        if (!cluster.isEmpty()) {
-            own = own.set("cluster", cluster);
-        }
-        if (trace) {
-            own = own.set("queueLog", "true");
-        }
-        String authorities = own.settings().get("tls.authorities");
-        if (tls == null && authorities != null) {
-            tls = Tls.trusting(Path.of(authorities));
-        }
-        OwnNode node = new OwnNode(loggers.apply(OwnNode.class), own, audit, daemons("whatnot-node-"));
+        OwnNode node = new OwnNode(loggers.apply(OwnNode.class), plan, daemonFactory("whatnot-node-")::newThread);
         DeclaredState declared = new DeclaredState(
                 loggers.apply(DeclaredState.class),
-                new DeclaredState.Declared(Map.copyOf(settings), deadlockBreak, new TreeMap<>(pruning)),
+                clusterOptions.declared(),
                 administrator(node),
                 daemons("whatnot-options-"),
                 new SecureRandom());
         Consumer<Recovered> listener = onRecovered;
         LazyManager operator = new LazyManager(administrator(node));
         try {
-            ClientOptions options = options(endpoints(node), recovered -> {
+            ClientOptions options = options(node.endpoints(), recovered -> {
                 declared.restore();
                 listener.accept(recovered);
             });
-            ClientManager manager = connect(options, declared::use, () -> {
+            ClientManager manager = connect(node, options, declared::use, () -> {
                 declared.close();
                 operator.close();
                 node.close();
             });
-            if (administrators == null) {
-                manager.administerBy(
-                        operator); // nodes do not trust admin commands that this client sends over the network
+            if (!nodeOptions.hasAcls()) {
+                manager.administerBy(operator); // nodes do not trust admin commands that come over the network
+            }
+            if (node.isElastic() && !clusterOptions.isEmpty()) {
+                manager.health(); // opens a session, by which the client learns of each new epoch
             }
             declared.start();
             return manager;
@@ -306,41 +281,34 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
         }
     }
 
+    private ClientManager connect(OwnNode node, ClientOptions options, Consumer<String> onNamespace, Runnable release) {
+        ClientManager manager = connect(options, onNamespace, release);
+        if (node.isElastic()) {
+            manager.followOwnInstance(node::waitsFor);
+        }
+        return manager;
+    }
+
     /** Returns a factory of admin clients. Without access control, only clients in a node's process may administer. */
     private Supplier<NamespaceManager> administrator(OwnNode node) {
         ManagerBuilder client = new ManagerBuilder();
         client.name = name;
         client.cluster = cluster;
         client.requestTimeout = requestTimeout;
-        client.followLeader = false;
+        client.followLeader = node.isElastic() && nodeOptions.hasAcls();
         client.loggers = loggers;
-        if (administrators == null) {
+        if (!nodeOptions.hasAcls()) {
             return () -> build(client.options(InProcessWire.ENDPOINT), node.wire(), namespace -> {}, () -> {});
         }
         client.tls = tls;
         client.credentials = credentials;
-        return () -> client.connect(String.join(",", node.endpoints()));
-    }
-
-    /** Includes the seeds, because the embedded node may fail before the client has learned of other nodes. */
-    private List<String> endpoints(OwnNode node) {
-        return Stream.concat(node.endpoints().stream(), seeds.stream())
-                .distinct()
-                .toList();
+        return () -> client.connect(node, client.options(node.endpoints(), recovered -> {}), namespace -> {}, () -> {});
     }
 
     private void requireNoNode(String call) {
-        boolean hasOption = raft != null
-                || !seeds.isEmpty()
-                || administrators != null
-                || audit != null
-                || trace
-                || !settings.isEmpty()
-                || deadlockBreak != null
-                || !pruning.isEmpty();
-        if (hasOption) {
+        if (!nodeOptions.isEmpty() || !clusterOptions.isEmpty()) {
             throw new IllegalStateException(
-                    "withRaft(...), onAudit(...), and all options that begin with \"with\" except"
+                    "withPeers(...), withRaft(...), onAudit(...), and all options that begin with \"with\" except"
                             + " withLogger(...) and withTracing(...) are for a node in this process, but " + call
                             + " creates a client without a node: call build() instead, or remove these options");
         }

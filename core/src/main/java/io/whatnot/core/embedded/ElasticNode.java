@@ -10,4 +10,7 @@ public interface ElasticNode extends EmbeddedNode {
      * no other instance is left, it serves until it is closed. Blocks for up to 20 s. {@link #close} leaves first.
      */
     void leave();
+
+    /** Why this instance has no cluster now, and what an operator can do; empty if it has one. Does not block. */
+    String waitsFor();
 }

@@ -1,6 +1,7 @@
 package io.whatnot.core.embedded;
 
 import io.whatnot.core.model.AuditRecord;
+import io.whatnot.core.platform.Platform;
 import java.io.IOException;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -20,4 +21,18 @@ public interface NodeStarter {
      */
     EmbeddedNode start(Map<String, String> settings, @Nullable Consumer<AuditRecord> audit, Consumer<String> fatal)
             throws IOException;
+
+    /**
+     * Starts an instance of an elastic cluster. When this method returns, the instance answers clients at its endpoint,
+     * and looks for its cluster in the background.
+     *
+     * @param settings as for {@link #start}, with {@code cluster}, and with the instance's own {@code endpoint}
+     * @throws IllegalArgumentException if a setting is invalid; the message lists all invalid settings
+     * @throws IOException if its addresses can't be used
+     */
+    default ElasticNode startElastic(
+            Map<String, String> settings, Platform platform, @Nullable Consumer<AuditRecord> audit) throws IOException {
+        throw new IllegalStateException("the module io.whatnot:whatnot-raft-node on the class path is too old for an"
+                + " elastic cluster; use the same version for all modules of Whatnot");
+    }
 }

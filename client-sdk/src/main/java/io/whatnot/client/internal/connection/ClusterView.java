@@ -34,6 +34,8 @@ public final class ClusterView {
     private KnownRevisions revisions = new KnownRevisions();
     private @Nullable String leader;
     private int turn;
+    /** The endpoint of the elastic node in this process; null if there is none. */
+    private @Nullable String ownInstance;
 
     /** The id of the client's cluster; 0 until a node reports one. */
     private long clusterId;
@@ -54,6 +56,14 @@ public final class ClusterView {
 
     public List<String> endpoints() {
         return List.copyOf(nodes.keySet());
+    }
+
+    /**
+     * Notes that the only configured endpoint is an elastic node in this process. It outlives all members and knows
+     * the current ones. So the client asks it first, and it alone says which cluster is the client's.
+     */
+    public void followOwnInstance() {
+        ownInstance = context.options().endpoints().get(0);
     }
 
     // ---- members
@@ -110,7 +120,7 @@ public final class ClusterView {
         if (failuresAtDoubt < 0) {
             failuresAtDoubt = failures;
         }
-        if (hasReplacedOurs(node)) {
+        if (ownInstance == null ? hasReplacedOurs(node) : endpoint.equals(ownInstance)) {
             moveTo(endpoint, reportedId);
             return true;
         }

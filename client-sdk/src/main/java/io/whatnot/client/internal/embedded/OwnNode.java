@@ -1,66 +1,110 @@
 package io.whatnot.client.internal.embedded;
 
-import io.whatnot.client.Raft;
-import io.whatnot.client.internal.wire.InProcessWire;
+import io.whatnot.client.Peers;
+import io.whatnot.client.internal.wire.CurrentEngineWire;
+import io.whatnot.core.embedded.ElasticNode;
 import io.whatnot.core.embedded.EmbeddedNode;
 import io.whatnot.core.embedded.NodeStarter;
-import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.wire.Wire;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
-/** The node embedded in a manager's process. If it fails, the manager continues with the other nodes. */
+/**
+ * The node embedded in a manager's process. If it fails, the manager continues with the other nodes.
+ *
+ * <p>An elastic node leaves its cluster when the JVM shuts down. It stays open, because the application's own shutdown
+ * hooks may still use the manager.
+ */
 public final class OwnNode implements AutoCloseable {
     private final EmbeddedNode node;
+    private final List<String> seeds;
     private final CompletableFuture<Void> closing = new CompletableFuture<>();
     private final CompletableFuture<Void> closed;
 
     /**
      * Starts the node.
      *
-     * @param audit receives audit records; may be null
-     * @param background closes the node after a failure, which takes some time
+     * @param threads makes a thread that is not started yet
      * @throws IllegalArgumentException if a setting is wrong
      * @throws IllegalStateException if the class path has no {@link NodeStarter}
      * @throws UncheckedIOException if its folder or its addresses can't be used
      */
-    public OwnNode(Logger log, Raft raft, @Nullable Consumer<AuditRecord> audit, Executor background) {
-        NodeStarter starter = ServiceLoader.load(NodeStarter.class)
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException(
-                        "withRaft(...) needs the module io.whatnot:whatnot-raft-node, which is not on the class"
-                                + " path: add it as a dependency"));
+    public OwnNode(Logger log, NodeOptions.Plan plan, Function<Runnable, Thread> threads) {
+        Peers peers = plan.peers();
+        NodeStarter starter = starter(peers != null);
         CompletableFuture<Void> failed = new CompletableFuture<>();
         try {
-            this.node = starter.start(raft.settings(), audit, why -> {
-                log.error("the node in this process has stopped: {}. The client continues with the other nodes", why);
-                failed.complete(null);
-            });
+            this.node = peers != null
+                    ? starter.startElastic(plan.settings(), peers, plan.audit())
+                    : starter.start(plan.settings(), plan.audit(), why -> {
+                        log.error(
+                                "the node in this process has stopped: {}. The client continues with the other nodes",
+                                why);
+                        failed.complete(null);
+                    });
         } catch (IOException e) {
             throw new UncheckedIOException("the node can't start: " + e.getMessage(), e);
         }
+        this.seeds = plan.seeds();
         this.closed = closing.thenRun(node::close);
-        failed.thenRunAsync(this::close, background);
+        failed.thenRunAsync(this::close, task -> threads.apply(task).start());
+        if (node instanceof ElasticNode elastic) {
+            ShutdownHook hook = new ShutdownHook(threads.apply(() -> leave(elastic)));
+            closed.whenComplete((done, failure) -> hook.remove()); // until then, the JVM must wait for the leaving
+        }
     }
 
-    /** Returns the client endpoints of the cluster's nodes, starting with this node. */
+    private static NodeStarter starter(boolean isElastic) {
+        String needs = isElastic
+                ? "an elastic cluster needs the module io.whatnot:whatnot-embedded"
+                : "withRaft(...) needs the module io.whatnot:whatnot-raft-node";
+        return ServiceLoader.load(NodeStarter.class)
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalStateException(needs + ", which is not on the class path: add it as a dependency"));
+    }
+
+    private void leave(ElasticNode elastic) {
+        if (closing.isDone()) {
+            closed.join();
+        } else {
+            elastic.leave();
+        }
+    }
+
+    public boolean isElastic() {
+        return node instanceof ElasticNode;
+    }
+
+    /**
+     * Returns the endpoints for the manager, starting with this node. They include the seeds, because this node may fail
+     * before the client has learned of others. An elastic node always shows the way, so its endpoint is enough.
+     */
     public List<String> endpoints() {
-        return node.endpoints();
+        return isElastic()
+                ? List.of(node.endpoints().get(0))
+                : Stream.concat(node.endpoints().stream(), seeds.stream())
+                        .distinct()
+                        .toList();
+    }
+
+    /** Why an elastic node has no cluster now; empty if it has one. Does not block. */
+    public String waitsFor() {
+        return node instanceof ElasticNode elastic ? elastic.waitsFor() : "";
     }
 
     /** Returns an in-process wire to the node. */
     public Wire wire() {
-        return new InProcessWire(node.engine());
+        return new CurrentEngineWire(node::engine);
     }
 
-    /** Stops the node and waits until it has stopped. Idempotent. */
+    /** Stops the node and waits until it has stopped. An elastic node first leaves its cluster. Idempotent. */
     @Override
     public void close() {
         closing.complete(null);

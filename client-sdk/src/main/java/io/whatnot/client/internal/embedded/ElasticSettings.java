@@ -1,0 +1,84 @@
+package io.whatnot.client.internal.embedded;
+
+import io.whatnot.client.Peers;
+import io.whatnot.client.Raft;
+import io.whatnot.core.wire.Endpoints;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/** Adds what an elastic node takes from the environment and the platform. A setting in the code comes first. */
+final class ElasticSettings {
+    static final String ENDPOINT = "endpoint";
+    static final String SECRET = "tls.secret";
+
+    private static final String INSECURE = "insecure";
+
+    private ElasticSettings() {}
+
+    /**
+     * Returns the settings with their defaults.
+     *
+     * @throws IllegalArgumentException if a variable or the platform's endpoint is invalid
+     * @throws UncheckedIOException if the platform does not know this instance's endpoint
+     */
+    static Map<String, String> complete(Map<String, String> given, Peers peers, Map<String, String> environment) {
+        Map<String, String> settings = new LinkedHashMap<>(given);
+        // An empty secret is passed on, and refused: it is a mistake, and must not turn TLS off.
+        if (environment.containsKey("WHATNOT_SECRET") && !given.containsKey("tls.certificate")) {
+            settings.putIfAbsent(SECRET, variable(environment, "WHATNOT_SECRET"));
+        }
+        String insecure = variable(environment, "WHATNOT_INSECURE");
+        if (!insecure.isEmpty() && !given.containsKey(INSECURE)) {
+            if (!insecure.matches("(?i)true|false")) {
+                throw new IllegalArgumentException(
+                        "the variable WHATNOT_INSECURE is \"" + insecure + "\"; write true or false");
+            }
+            settings.put(INSECURE, insecure.toLowerCase(Locale.ROOT));
+        }
+        settings.put(ENDPOINT, endpoint(given, peers, environment));
+        return settings;
+    }
+
+    private static String endpoint(Map<String, String> given, Peers peers, Map<String, String> environment) {
+        String inCode = given.get(ENDPOINT);
+        if (inCode != null) {
+            return checked(inCode, "the address of this instance");
+        }
+        String variable = variable(environment, "WHATNOT_ADDRESS");
+        if (!variable.isEmpty()) {
+            return checked(variable, "the variable WHATNOT_ADDRESS");
+        }
+        try {
+            return checked(peers.ownEndpoint(), "the address of this instance among " + peers.service());
+        } catch (IOException e) {
+            String why = String.valueOf(e.getMessage());
+            String wayOut =
+                    why.contains("WHATNOT_ADDRESS") ? "" : ". Set the variable WHATNOT_ADDRESS to its host:port";
+            throw new UncheckedIOException("this instance can't find its own address: " + why + wayOut, e);
+        }
+    }
+
+    private static String checked(String endpoint, String origin) {
+        try {
+            Raft.forNodes(endpoint);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(origin + " is wrong: " + e.getMessage(), e);
+        }
+        String checked = Endpoints.checked(endpoint);
+        if (checked.startsWith("0.0.0.0:") || checked.startsWith("[::]:")) {
+            throw new IllegalArgumentException(origin + " is wrong: other instances can't connect to \"" + endpoint
+                    + "\"; write the address at which they reach this instance");
+        }
+        return checked;
+    }
+
+    /** The value without a byte order mark, blanks and quotes around it, which files of variables leave; or empty. */
+    private static String variable(Map<String, String> environment, String name) {
+        String value = environment.getOrDefault(name, "").replace("\uFEFF", "").strip();
+        boolean isQuoted = value.matches("(?s)\".*\"|'.*'");
+        return isQuoted ? value.substring(1, value.length() - 1).strip() : value;
+    }
+}
