@@ -283,7 +283,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 .setTime(state.timeMillis())
                 .setEpoch(state.epoch())
                 .setRecoveryLeftMillis(RecoveryProgress.leftMillis(state, timeMillis()))
-                .setRecoveryBoundMillis(Math.max(state.longestTtlMillis(), log.storedTtlMillis()))
+                .setRecoveryBoundMillis(ttlSharing.recoveryBoundMillis())
                 .setSessions(state.sessions().count())
                 .setLeases(state.locks().leaseCount())
                 .setWaiting(state.locks().waitingCount())

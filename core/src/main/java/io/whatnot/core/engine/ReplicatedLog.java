@@ -268,6 +268,14 @@ public interface ReplicatedLog extends AutoCloseable {
         return true;
     }
 
+    /**
+     * Null unless this is the log of an elastic cluster. Then the keeper alone decides which ttls are shared, and replaces
+     * {@link #reachTerm}. Always returns the same.
+     */
+    default @Nullable RecordKeeper recordKeeper() {
+        return null;
+    }
+
     /** Whether this node has started with its whole log on disk. */
     default boolean hasStoredEntries() {
         return false;
@@ -293,9 +301,17 @@ public interface ReplicatedLog extends AutoCloseable {
     /**
      * Information for the leader of a re-forming cluster.
      *
-     * @param longestTtlMillis the longest ttl recorded on any voter's disk
+     * @param longestTtlMillis the longest ttl recorded on any voter's disk. With a first revision, the exact length of
+     *     the recovery
+     * @param firstRevision where the epoch begins; 0 if the epoch is the term. A leader whose state has reached the epoch
+     *     of this revision begins none, so an elastic log names the same one to each leader of a generation
      */
-    record Reforming(long longestTtlMillis) {}
+    record Reforming(long longestTtlMillis, long firstRevision) {
+        /** For a log whose epochs are its terms. */
+        public Reforming(long longestTtlMillis) {
+            this(longestTtlMillis, 0);
+        }
+    }
 
     /** Receives notifications from the log. Called by one thread at a time; must not block. */
     interface Listener {

@@ -119,7 +119,8 @@ public sealed interface AdminCommand extends Command {
     /**
      * Begins an epoch without a recovery, so that later tokens exceed those of another cluster. Sessions and leases
      * stay. It has no effect if the cluster has reached the epoch, and fails with RECOVERING during a recovery. The
-     * leader proposes it only in a term that is at least the epoch, so a later loss of state begins a higher one.
+     * leader proposes it only once its term, or the record of an elastic cluster, has reached the epoch. So a later loss
+     * of state begins a higher one.
      *
      * @param epoch 1 to {@link Revision#RAISED_EPOCH_MAX}
      */

@@ -17,18 +17,40 @@ public sealed interface ClusterCommand extends Command {
     /** The longest name of a voter, in characters. */
     int VOTER_MAX = 255;
 
+    /** The longest ttl of a session, rounded up to a power of two. */
+    long RECOVERY_MILLIS_MAX = Long.highestOneBit(SessionCommand.TTL_MILLIS_MAX - 1) << 1;
+
     /**
      * Starts a new epoch: the cluster has re-formed after a majority of voters lost their state, so committed entries
      * may be lost. This is the first entry of the new leader. Revisions continue from the start of the epoch. Until the
      * longest ttl has passed, only clients that reclaim their leases get grants or make changes.
      *
-     * @param term the leader's term: the new epoch
-     * @param longestTtlMillis the longest ttl recorded on any voter's disk; 0 if none is recorded
+     * <p>An elastic cluster names the first revision. Its recovery lasts exactly {@code longestTtlMillis}, whatever the
+     * ttls in the state, because no client was promised more. With 0 and no session there is no recovery.
+     *
+     * @param term the new epoch: the leader's term, or the epoch of {@code firstRevision}
+     * @param longestTtlMillis the longest ttl recorded on any voter's disk, or in the record; 0 if none is recorded
+     * @param firstRevision the revision that the state gets; 0 unless the cluster is elastic
      */
-    record Epoch(long term, long longestTtlMillis) implements ClusterCommand {
+    record Epoch(long term, long longestTtlMillis, long firstRevision) implements ClusterCommand {
         public Epoch {
             Rules.between("term", term, 1, Long.MAX_VALUE);
             Rules.notNegative("longest ttl in milliseconds", longestTtlMillis);
+            Rules.notNegative("first revision", firstRevision);
+            if (firstRevision != 0) {
+                Rules.between("epoch of the first revision", Revision.epochOf(firstRevision), term, term);
+                Rules.between("longest ttl in milliseconds", longestTtlMillis, 0, RECOVERY_MILLIS_MAX);
+            }
+        }
+
+        /** An epoch whose number is the leader's term. */
+        public Epoch(long term, long longestTtlMillis) {
+            this(term, longestTtlMillis, 0);
+        }
+
+        @Override
+        public int minLevel() {
+            return firstRevision == 0 ? FeatureLevel.FIRST : FeatureLevel.TWELFTH;
         }
     }
 
@@ -72,7 +94,7 @@ public sealed interface ClusterCommand extends Command {
     /**
      * Adjusts the time that a recovery would take to the ttls of the present sessions. Has no effect during a recovery.
      *
-     * @param revision all members have stored the ttls of the sessions up to this revision
+     * @param revision all members, or the record of an elastic cluster, have the ttls of the sessions up to this revision
      */
     record SettleTtl(long revision) implements ClusterCommand {
         public SettleTtl {

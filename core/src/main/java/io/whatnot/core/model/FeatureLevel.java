@@ -54,6 +54,7 @@ public final class FeatureLevel {
      * The level of all changes since the latest release. The text of a refusal is no part of the state: images and
      * limits leave it out. The state has the cluster's id: {@link ClusterCommand.Identify}.
      * Only sessions decide how long a recovery takes: {@link ClusterCommand.SettleTtl}, {@link AdminCommand.EndRecovery}.
+     * An epoch can name its first revision: {@link ClusterCommand.Epoch}.
      */
     public static final int TWELFTH = 12;
 

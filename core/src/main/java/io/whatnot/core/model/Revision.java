@@ -28,7 +28,7 @@ public record Revision(long value) implements Comparable<Revision> {
         return revision >>> EPOCH_SHIFT;
     }
 
-    /** The epoch of this revision: the Raft term in which the cluster last re-formed; 0 if it never did. */
+    /** The epoch of this revision. It rises when the cluster re-forms, and is never 0 in an elastic cluster. */
     public long epoch() {
         return epochOf(value);
     }

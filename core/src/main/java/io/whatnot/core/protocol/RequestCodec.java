@@ -193,8 +193,10 @@ public final class RequestCodec {
 
     private static void put(V1.Request.Builder message, ClusterCommand command) {
         if (command instanceof ClusterCommand.Epoch epoch) {
-            message.setClusterEpoch(
-                    V1.ClusterEpoch.newBuilder().setTerm(epoch.term()).setLongestTtl(epoch.longestTtlMillis()));
+            message.setClusterEpoch(V1.ClusterEpoch.newBuilder()
+                    .setTerm(epoch.term())
+                    .setLongestTtl(epoch.longestTtlMillis())
+                    .setFirstRevision(epoch.firstRevision()));
         } else if (command instanceof ClusterCommand.Rejoined rejoined) {
             message.setClusterRejoined(V1.ClusterRejoined.newBuilder()
                     .setVoter(rejoined.voter())
@@ -425,7 +427,7 @@ public final class RequestCodec {
             }
             case CLUSTER_EPOCH -> {
                 V1.ClusterEpoch epoch = known(message.getClusterEpoch());
-                yield new ClusterCommand.Epoch(epoch.getTerm(), epoch.getLongestTtl());
+                yield new ClusterCommand.Epoch(epoch.getTerm(), epoch.getLongestTtl(), epoch.getFirstRevision());
             }
             case CLUSTER_REJOINED -> {
                 V1.ClusterRejoined rejoined = known(message.getClusterRejoined());

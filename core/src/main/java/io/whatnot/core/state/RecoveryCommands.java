@@ -80,8 +80,9 @@ final class RecoveryCommands {
                     ErrorCode.RESOURCE_EXHAUSTED,
                     "epoch " + epoch + " can't begin: the last possible epoch is " + Revision.EPOCH_MAX);
         }
+        long first = Math.max(Revision.startOf(epoch), command.firstRevision());
         if (epoch == state.epoch) {
-            return new Result.Done(new Revision(Revision.startOf(epoch)));
+            return new Result.Done(new Revision(first));
         }
         if (epoch < state.epoch || Revision.startOf(epoch) <= state.revision) {
             LOG.error(
@@ -98,12 +99,17 @@ final class RecoveryCommands {
         }
         doubtUsers(state);
         state.epoch = epoch;
-        state.revision = Revision.startOf(epoch);
+        state.revision = first;
         state.noteTtl(command.longestTtlMillis());
         state.sharedTtlMillis = 0; // this state may be old, and the disks may have less by now
         state.reclaimed = OrderedMap.empty();
+        long waitMillis = command.firstRevision() == 0 ? state.longestTtlMillis : command.longestTtlMillis();
+        if (command.firstRevision() != 0 && waitMillis == 0 && state.sessions.count() == 0) {
+            RecoveryRules.giveUp(state); // a founding: nobody holds anything
+            return new Result.Done(new Revision(state.revision));
+        }
         // At least 1 ms, so that recovery always ends through a deadline, and never at the moment it begins.
-        state.recoveringUntilMillis = step.now() + Math.max(1, state.longestTtlMillis);
+        state.recoveringUntilMillis = step.now() + Math.max(1, waitMillis);
         state.addDeadline(Deadline.ofRecovery(state.recoveringUntilMillis));
         SessionRules.keepAlive(state, session -> true); // heartbeats may have been lost
         return new Result.Done(new Revision(state.revision));

@@ -52,7 +52,7 @@ public final class State {
     long revision;
     long entries;
 
-    /** The term in which the cluster last re-formed; 0 if it never did. */
+    /** The epoch of the revision. */
     long epoch;
     /** When recovery ends, in cluster time; 0 if the cluster is not recovering. */
     long recoveringUntilMillis;
@@ -155,7 +155,7 @@ public final class State {
         return revision;
     }
 
-    /** The term in which the cluster last re-formed after losing its state; 0 if it never did. */
+    /** The current epoch; 0 if none has begun. */
     public long epoch() {
         return epoch;
     }
@@ -197,8 +197,8 @@ public final class State {
         long left = Math.max(1, recoveringUntilMillis - timeMillis);
         return new Refused(
                 ErrorCode.RECOVERING,
-                "the cluster lost its state and restarted in term " + epoch
-                        + "; it waits until all lost leases have expired, which takes " + left + " ms more",
+                "the cluster lost its state and restarted in " + (level() < FeatureLevel.TWELFTH ? "term " : "epoch ")
+                        + epoch + "; it waits until all lost leases have expired, which takes " + left + " ms more",
                 new Detail.RetryAfter(Math.min(left, RETRY_MILLIS_MAX)));
     }
 

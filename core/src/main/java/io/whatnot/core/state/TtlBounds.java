@@ -12,7 +12,7 @@ import io.whatnot.core.state.session.Session;
  * @param longestMillis at least the ttl of every session. Each node stores it when it applies it, and the leader before
  *     it confirms a session. So an election by all voters learns it
  * @param sharedMillis a ttl that all members are known to have stored. So any one of them knows it after a forced
- *     quorum. It is never above {@code longestMillis}
+ *     quorum. In an elastic cluster, a ttl that its record has. It is never above {@code longestMillis}
  */
 public record TtlBounds(long longestMillis, long sharedMillis) {
     /** Covers sessions with the default ttl. A forced quorum waits at least this long, so it needs no sharing. */

@@ -64,6 +64,14 @@ public final class ScriptedLog implements ReplicatedLog {
         return clusterId;
     }
 
+    /** Set for the log of an elastic cluster. */
+    public @Nullable RecordKeeper keeper;
+
+    @Override
+    public @Nullable RecordKeeper recordKeeper() {
+        return keeper;
+    }
+
     @Override
     public void start(Listener listener) {
         this.listener = listener;

@@ -126,7 +126,12 @@ public final class Generated {
                 () -> new AdminCommand.ChangeSettings(List.of(
                         new AdminCommand.Setting("elementsMax", random.nextLong()),
                         new AdminCommand.Setting(text(64), number()))));
-        generate(ClusterCommand.Epoch.class, () -> new ClusterCommand.Epoch(1 + number() / 2, number()));
+        generate(ClusterCommand.Epoch.class, () -> {
+            long first = number();
+            return first >> 44 == 0
+                    ? new ClusterCommand.Epoch(1 + first / 2, number())
+                    : new ClusterCommand.Epoch(first >> 44, number() % ClusterCommand.RECOVERY_MILLIS_MAX, first);
+        });
         generate(ClusterCommand.SettleTtl.class, () -> new ClusterCommand.SettleTtl(number()));
         generate(AdminCommand.EndRecovery.class, AdminCommand.EndRecovery::new);
         generate(ClusterCommand.Identify.class, () -> new ClusterCommand.Identify(random.nextLong() | 1));

@@ -102,6 +102,11 @@ final class ReferenceRecovery {
             return model.level() < 12 ? model.refuseAbove() : settle(settle.revision());
         }
         ClusterCommand.Epoch begin = (ClusterCommand.Epoch) command;
+        boolean isElastic = begin.firstRevision() != 0;
+        if (isElastic && model.level() < 12) {
+            return model.refuseAbove();
+        }
+        long first = isElastic ? begin.firstRevision() : begin.term() << 44;
         if (begin.term() >= 1L << 19) {
             return refused(ErrorCode.RESOURCE_EXHAUSTED);
         }
@@ -110,14 +115,18 @@ final class ReferenceRecovery {
         }
         if (begin.term() > epoch) {
             epoch = begin.term();
-            model.revision = epoch << 44;
+            model.revision = first;
             noteTtl(begin.longestTtlMillis());
             sharedTtlMillis = 0;
-            untilMillis = model.now + Math.max(1, longestTtlMillis);
+            untilMillis = model.now + Math.max(1, isElastic ? begin.longestTtlMillis() : longestTtlMillis);
+            if (isElastic && begin.longestTtlMillis() == 0 && model.sessions.all.isEmpty()) {
+                untilMillis = 0;
+            }
             forget();
-            model.sessions.all.forEach(session -> session.deadlineMillis = model.now + session.ttlMillis);
+            model.sessions.all.forEach(
+                    session -> session.deadlineMillis = Math.min(untilMillis, model.now + session.ttlMillis));
         }
-        return new Result.Done(new Revision(epoch << 44));
+        return new Result.Done(new Revision(first));
     }
 
     private Result settle(long revision) {

@@ -235,6 +235,11 @@ public final class Workload {
             command = new ClusterCommand.Identify(-rejoined.term()); // draws no number, so seeds keep their requests
         } else if (command instanceof ClusterCommand.Rejoined rejoined && rejoined.incarnation() > 1) {
             command = new ClusterCommand.SettleTtl(Math.max(0, revision - 10 * (rejoined.term() - 1)));
+        } else if (command instanceof ClusterCommand.Epoch begin
+                && begin.term() <= Revision.EPOCH_MAX
+                && (begin.term() + revision) % 3 == 0) {
+            long first = Revision.startOf(begin.term()) + ((revision % 3_600) << 32);
+            command = new ClusterCommand.Epoch(begin.term(), begin.longestTtlMillis(), first);
         }
         return new Request(0, 0, 0, List.of(), "", command);
     }

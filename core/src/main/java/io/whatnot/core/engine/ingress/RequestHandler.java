@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.whatnot.core.engine.AccessGate;
 import io.whatnot.core.engine.Answer;
 import io.whatnot.core.engine.AuditTrail;
+import io.whatnot.core.engine.RecordKeeper;
 import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.engine.leader.ClusterTicker;
 import io.whatnot.core.engine.leader.DecodedRequest;
@@ -196,21 +197,48 @@ public final class RequestHandler {
             audited(request, sink).answer(new Answer(denied, 0, true));
         } else if (command instanceof AdminCommand.RaiseLevel raise) {
             levelCoordinator.ifSupported(raise.level(), () -> proposer.submit(decoded, false, sink), sink);
-        } else if (command instanceof AdminCommand.RaiseEpoch raise
-                && ticker.term() < raise.epoch()
-                && !log.reachTerm(raise.epoch())) {
-            sink.answer(Answer.tryLater(
-                    "the nodes first elect a leader in a term above " + raise.epoch(), MEMBERS_AGAIN_MILLIS));
+        } else if (command instanceof AdminCommand.RaiseEpoch raise) {
+            whenRemembered(raise.epoch(), () -> admitIfRoom(decoded, sink), sink);
         } else if (command instanceof AdminCommand.ChangeMembers change) {
             Answer.Sink audited = audited(request, sink);
             log.changeMembers(forLog(change), outcome -> audited.answer(answerOf(outcome)));
         } else {
-            Refused full = memory.refuse(request, machine.state());
-            if (full == null) {
-                admit(decoded, accessGate.durably(command, machine::state, sink));
+            admitIfRoom(decoded, sink);
+        }
+    }
+
+    /** Goes on once a loss of memory would begin a higher epoch than this one. */
+    private void whenRemembered(long epoch, Runnable goOn, Answer.Sink refused) {
+        RecordKeeper keeper = log.recordKeeper();
+        if (keeper == null) {
+            if (ticker.term() >= epoch || log.reachTerm(epoch)) {
+                goOn.run();
             } else {
-                refuseUnlessDone(decoded, full, sink);
+                refused.answer(Answer.tryLater(
+                        "the nodes first elect a leader in a term above " + epoch, MEMBERS_AGAIN_MILLIS));
             }
+        } else if (machine.state().epoch() >= epoch) {
+            goOn.run();
+        } else {
+            var unused = keeper.keepRevision(Revision.startOf(epoch)).whenComplete((isKept, failure) -> {
+                if (failure == null && isKept) {
+                    goOn.run();
+                } else {
+                    refused.answer(Answer.tryLater(
+                            "epoch " + epoch + " must first be in the cluster's record, which can't be written now;"
+                                    + " the leader's log says why",
+                            MEMBERS_AGAIN_MILLIS));
+                }
+            });
+        }
+    }
+
+    private void admitIfRoom(DecodedRequest decoded, Answer.Sink sink) {
+        Refused full = memory.refuse(decoded.request(), machine.state());
+        if (full == null) {
+            admit(decoded, accessGate.durably(decoded.request().command(), machine::state, sink));
+        } else {
+            refuseUnlessDone(decoded, full, sink);
         }
     }
 

@@ -89,6 +89,11 @@ public final class FeatureLevelCoordinator {
         }
     }
 
+    /** The level that the state has, or that this node would give it without asking the others. */
+    int levelAlone() {
+        return machine.state().isFounded() ? machine.state().level() : levelMax;
+    }
+
     /** Runs {@code goOn} if all nodes support the level; otherwise refuses, and names the nodes that don't. */
     public void ifSupported(int level, Runnable goOn, Answer.Sink refused) {
         if (level <= machine.state().level()) {

@@ -3,7 +3,9 @@ package io.whatnot.core.engine.leader;
 import com.google.protobuf.ByteString;
 import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.model.ClusterCommand;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Request;
+import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.protocol.EntryCodec;
 import io.whatnot.core.protocol.RequestCodec;
@@ -63,15 +65,29 @@ public final class LeaderActivation {
         }
         this.term = term;
         State state = machine.state();
-        if (reforming != null && state.epoch() < term) {
-            epochToBegin = term;
+        long first = reforming == null ? 0 : reforming.firstRevision();
+        long epoch = first == 0 ? term : Revision.epochOf(first);
+        if (reforming == null || state.epoch() >= epoch) {
+            epochToBegin = 0;
+            storedTtl.whenStored(() -> serveIn(term));
+        } else if (first != 0) {
+            epochToBegin = epoch;
+            beginAt(first, Math.min(reforming.longestTtlMillis(), ClusterCommand.RECOVERY_MILLIS_MAX));
+        } else {
+            epochToBegin = epoch;
             // Below level 12 the ttls of leases are stored too, but no client counts on more than its session.
             long longest = Math.max(reforming.longestTtlMillis(), state.longestTtlMillis());
             beginEpoch(term, Math.min(longest, SessionCommand.TTL_MILLIS_MAX));
-        } else {
-            epochToBegin = 0;
-            storedTtl.whenStored(() -> serveIn(term));
         }
+    }
+
+    /** An elastic cluster begins with one voter, so an empty state gets the newest level of this node. */
+    private void beginAt(long firstRevision, long recoveryMillis) {
+        long epoch = Revision.epochOf(firstRevision);
+        LOG.info("Epoch {} begins at revision {}.", epoch, firstRevision);
+        int level = levels.levelAlone();
+        long named = level >= FeatureLevel.TWELFTH ? firstRevision : 0;
+        append(term, entryOf(new ClusterCommand.Epoch(epoch, recoveryMillis, named), level));
     }
 
     /** An empty state gets its level with the epoch. At the first level, reclaimed leases would raise the longest ttl. */
@@ -79,15 +95,18 @@ public final class LeaderActivation {
         LOG.warn(
                 "A majority of the nodes had lost their data. Epoch {} begins; changes made before it may be lost.",
                 term);
-        Request request = new Request(0, 0, 0, List.of(), "", new ClusterCommand.Epoch(term, longestTtlMillis));
-        List<ByteString> requests = List.of(RequestCodec.encode(request));
-        // Cluster time stands still until this entry is applied, because no leader is serving.
         levels.askFoundingLevel(
-                level -> append(term, EntryCodec.encode(machine.state().timeMillis(), requests, level)));
+                level -> append(term, entryOf(new ClusterCommand.Epoch(term, longestTtlMillis), level)));
+    }
+
+    private byte[] entryOf(ClusterCommand.Epoch epoch, int foundingLevel) {
+        List<ByteString> requests = List.of(RequestCodec.encode(new Request(0, 0, 0, List.of(), "", epoch)));
+        // Cluster time stands still until this entry is applied, because no leader is serving.
+        return EntryCodec.encode(machine.state().timeMillis(), requests, foundingLevel);
     }
 
     private synchronized void append(long term, byte[] entry) {
-        if (this.term == term && epochToBegin == term) {
+        if (this.term == term && epochToBegin != 0) {
             log.append(term, entry, () -> scheduler.schedule(AGAIN_MILLIS, () -> append(term, entry)));
         }
     }
@@ -122,7 +141,8 @@ public final class LeaderActivation {
     private synchronized void begun(long epoch) {
         if (epochToBegin == epoch) {
             epochToBegin = 0;
-            storedTtl.whenStored(() -> serveIn(epoch));
+            long inTerm = term;
+            storedTtl.whenStored(() -> serveIn(inTerm));
         }
     }
 }

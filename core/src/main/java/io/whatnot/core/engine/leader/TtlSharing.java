@@ -1,6 +1,7 @@
 package io.whatnot.core.engine.leader;
 
 import io.whatnot.core.engine.Answer;
+import io.whatnot.core.engine.RecordKeeper;
 import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.engine.ReplicatedLog.NodeLevel;
 import io.whatnot.core.model.ClusterCommand;
@@ -20,7 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Makes sure that the leader promises a client no more time than a recovery would wait. It asks the members what they
  * have stored, and adjusts the {@link TtlBounds} to the sessions. A session with a ttl that not all members have stored
- * works, but its answers say that less of it is certain.
+ * works, but its answers say that less of it is certain. In an elastic cluster, the record takes the members' place.
  */
 public final class TtlSharing {
     private static final long CHECK_MILLIS = 1_000;
@@ -35,6 +36,7 @@ public final class TtlSharing {
     private final NamespaceStateMachine machine;
     private final ReplicatedLog log;
     private final StoredTtl storedTtl;
+    private final RecordedTtl recordedTtl;
     private final Proposer proposer;
     private final Scheduler scheduler;
     private final Queue<Held> held = new ConcurrentLinkedQueue<>();
@@ -50,6 +52,7 @@ public final class TtlSharing {
         this.machine = machine;
         this.log = log;
         this.storedTtl = storedTtl;
+        this.recordedTtl = new RecordedTtl(machine);
         this.proposer = proposer;
         this.scheduler = scheduler;
     }
@@ -58,6 +61,7 @@ public final class TtlSharing {
     public synchronized void start(long term) {
         if (term != this.term) {
             this.term = term;
+            recordedTtl.serveIn(term);
             scheduler.scheduleStep(CHECK_MILLIS, () -> check(term));
         }
     }
@@ -65,6 +69,15 @@ public final class TtlSharing {
     /** Called when this node is no longer the leader. */
     public synchronized void stop() {
         term = 0;
+        recordedTtl.serveIn(0);
+    }
+
+    /** How long a recovery would last, as far as this node knows. */
+    public long recoveryBoundMillis() {
+        State state = machine.state();
+        return log.recordKeeper() == null
+                ? Math.max(state.longestTtlMillis(), log.storedTtlMillis())
+                : Math.max(TtlBounds.USUAL_MILLIS, TtlBounds.of(state).sharedMillis());
     }
 
     // ---- answers
@@ -116,7 +129,7 @@ public final class TtlSharing {
         if (term != inTerm) {
             return;
         }
-        if (wouldChange(machine.state().revision())) {
+        if (wouldChange(machine.state().revision()) || (log.recordKeeper() != null && recordedTtl.isOutdated())) {
             ask();
         }
         scheduler.scheduleStep(CHECK_MILLIS, () -> check(inTerm));
@@ -128,16 +141,26 @@ public final class TtlSharing {
     }
 
     private void ask() {
-        if (asking.compareAndSet(false, true)) {
+        if (!asking.compareAndSet(false, true)) {
+            return;
+        }
+        RecordKeeper keeper = log.recordKeeper();
+        if (keeper == null) {
             log.askLevels(this::answered);
+        } else {
+            recordedTtl.follow(keeper, revision -> settle(revision, revision != 0));
         }
     }
 
     private void answered(List<NodeLevel> others) {
         long revision =
                 others.stream().mapToLong(NodeLevel::coveredRevision).reduce(storedTtl.coveredRevision(), Math::min);
+        settle(revision, others.stream().allMatch(NodeLevel::isKnown));
+    }
+
+    private void settle(long revision, boolean allAnswered) {
         if (revision == 0 || !wouldChange(revision)) {
-            asked(others.stream().allMatch(NodeLevel::isKnown));
+            asked(allAnswered);
             return;
         }
         Request request = new Request(0, 0, 0, List.of(), "", new ClusterCommand.SettleTtl(revision));

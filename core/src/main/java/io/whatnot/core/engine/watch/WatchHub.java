@@ -145,13 +145,15 @@ public final class WatchHub {
     /** An entry was applied. */
     public void applied(Applied applied) {
         long epoch = Revision.epochOf(applied.revision());
+        boolean changesAccess = !applied.accessChanges().isEmpty();
+        boolean isSilent = applied.events().isEmpty() && applied.dropped().isEmpty() && !changesAccess;
         if (epoch != Revision.epochOf(added)) {
             // Changes sent in an earlier epoch may have been lost, so all watches must restart.
-            queue.skipTo(Revision.startOf(epoch));
+            // Revisions below an elastic epoch's first one are those of another cluster.
+            queue.skipTo(isSilent ? applied.revision() : Revision.startOf(epoch));
             wantTurn();
         }
-        boolean changesAccess = !applied.accessChanges().isEmpty();
-        if (applied.events().isEmpty() && applied.dropped().isEmpty() && !changesAccess) {
+        if (isSilent) {
             added = applied.revision();
             return;
         }

@@ -288,7 +288,7 @@ class LeaderActivationTest {
     }
 
     /** Nobody to pass anything on to. */
-    private static final class NoPeers implements Wire {
+    static final class NoPeers implements Wire {
         @Override
         public FrameStream<V1.ControlFrame> control(String endpoint, FrameListener<V1.ControlReply> listener) {
             throw new AssertionError("nothing is to be passed on");
