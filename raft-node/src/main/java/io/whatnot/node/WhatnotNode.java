@@ -21,6 +21,7 @@ import io.whatnot.node.net.NodeTransport;
 import io.whatnot.node.net.PeerChannels;
 import io.whatnot.node.net.TlsLibrary;
 import io.whatnot.node.raft.FatalError;
+import io.whatnot.node.raft.NodeLog;
 import io.whatnot.node.raft.RaftLog;
 import io.whatnot.node.raft.RaftLogOptions;
 import io.whatnot.node.raft.RaftMember;
@@ -61,7 +62,7 @@ public final class WhatnotNode implements AutoCloseable {
     private final ExecutorService queueSteps = threads(1, "whatnot-queue-log-");
     private final @Nullable TlsFiles tlsFiles;
     private final GrpcWire peers;
-    private final RaftLog log;
+    private final NodeLog log;
     private final Engine engine;
     private final AccessControl access;
     private final ClientServer server;
@@ -320,7 +321,7 @@ public final class WhatnotNode implements AutoCloseable {
         if (!status.getLeader().getEndpoint().isEmpty()) {
             status.setLeaderSinceMillis(log.leaderSinceMillis());
         }
-        for (RaftLog.Listed member : log.members()) {
+        for (NodeLog.Listed member : log.members()) {
             status.addMembers(V1.Member.newBuilder()
                     .setNode(member.who().name())
                     .setEndpoint(member.who().client())

@@ -21,6 +21,7 @@ import io.whatnot.core.engine.HeapBudget;
 import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.node.raft.FatalError;
+import io.whatnot.node.raft.NodeLog;
 import io.whatnot.node.raft.RaftLog;
 import io.whatnot.node.raft.RaftLogOptions;
 import io.whatnot.node.raft.RaftMember;
@@ -47,6 +48,7 @@ class ArchitectureTest {
 
     /** What a node uses of its log. */
     private static final Class<?>[] SHOWN = {
+        NodeLog.class,
         RaftLog.class,
         RaftLogOptions.class,
         RaftMember.class,
@@ -84,6 +86,8 @@ class ArchitectureTest {
                 .definedBy("io.whatnot.node.raft.membership..")
                 .layer("gossip")
                 .definedBy("io.whatnot.node.raft.gossip..")
+                .layer("jraft")
+                .definedBy("io.whatnot.node.raft.jraft..")
                 .layer("transport")
                 .definedBy(TRANSPORT)
                 .layer("log")
@@ -96,8 +100,10 @@ class ArchitectureTest {
                 .mayOnlyBeAccessedByLayers("RaftLog", "recovery")
                 .whereLayer("gossip")
                 .mayOnlyBeAccessedByLayers("RaftLog")
+                .whereLayer("jraft")
+                .mayOnlyBeAccessedByLayers("RaftLog", "membership")
                 .whereLayer("transport")
-                .mayOnlyBeAccessedByLayers("RaftLog", "recovery", "membership", "gossip")
+                .mayOnlyBeAccessedByLayers("RaftLog", "recovery", "membership", "gossip", "jraft")
                 .check(CLASSES);
     }
 

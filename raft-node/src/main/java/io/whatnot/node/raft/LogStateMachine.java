@@ -17,12 +17,12 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.UnsupportedLevelException;
-import io.whatnot.node.raft.log.DataFolder;
-import io.whatnot.node.raft.log.LostState;
-import io.whatnot.node.raft.log.MetadataStorage;
+import io.whatnot.node.raft.jraft.LeadershipReasons;
+import io.whatnot.node.raft.jraft.ReceivedSnapshots;
+import io.whatnot.node.raft.log.ReplicaStore;
 import io.whatnot.node.raft.log.SizedLogStorage;
 import io.whatnot.node.raft.log.SnapshotFiles;
-import io.whatnot.node.raft.recovery.Elections;
+import io.whatnot.node.raft.transport.CommitNotices;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -33,7 +33,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,20 +42,19 @@ final class LogStateMachine extends StateMachineAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(LogStateMachine.class);
 
     private final ReplicatedLog.Listener listener;
-    private final Function<PeerId, @Nullable String> clientEndpoint;
+    private final ReplicaRules rules;
+    private final ReplicaStore store;
     private final Runnable afterApplying;
     private final Executor snapshots;
     private final BooleanSupplier snapshotsMaySleep;
     private final FatalError fatal;
-    private final DataFolder folder;
-    private final MetadataStorage metadata;
-    private final LostState lostState;
-    private final Elections elections;
-    private final String self;
     private final ReplicaDigests digests;
     private final int levelMax;
     private final LeaderChanges changes;
     private final CommitNotices notices;
+    /** The engine's state had all entries up to this one before JRaft started. */
+    private final long appliedBefore;
+
     private final ReceivedSnapshots received = new ReceivedSnapshots(LOG::warn);
     private final AtomicBoolean snapshotUnderWay = new AtomicBoolean();
     /** Guards leadership notifications. They come from JRaft's thread and from threads that learn member endpoints. */
@@ -65,10 +63,8 @@ final class LogStateMachine extends StateMachineAdapter {
     /** The tasks that failed after the last entry, so that a repeated failure is logged only once. */
     private final Set<String> failing = new HashSet<>();
 
-    private @Nullable PeerId followed;
-    /** The latest epoch that is on disk, or will be soon. */
-    private long epoch;
-
+    private volatile @Nullable String followed;
+    private volatile boolean leads;
     private volatile boolean hasKnownLeader;
     private volatile boolean isApplying;
     private volatile long appliedIndex;
@@ -79,35 +75,30 @@ final class LogStateMachine extends StateMachineAdapter {
 
     LogStateMachine(
             ReplicatedLog.Listener listener,
-            Function<PeerId, @Nullable String> clientEndpoint,
+            long appliedBefore,
+            ReplicaRules rules,
+            ReplicaStore store,
             Runnable afterApplying,
             Executor snapshots,
             BooleanSupplier snapshotsMaySleep,
             FatalError fatal,
-            DataFolder folder,
-            LostState lostState,
-            Elections elections,
-            String self,
             ReplicaDigests digests,
             int levelMax,
             LeaderChanges changes,
             CommitNotices notices) {
         this.listener = listener;
-        this.clientEndpoint = clientEndpoint;
+        this.appliedBefore = appliedBefore;
+        this.rules = rules;
+        this.store = store;
         this.afterApplying = afterApplying;
         this.snapshots = snapshots;
         this.snapshotsMaySleep = snapshotsMaySleep;
         this.fatal = fatal;
-        this.folder = folder;
-        this.metadata = folder.metadata();
-        this.lostState = lostState;
-        this.elections = elections;
-        this.self = self;
         this.digests = digests;
         this.levelMax = levelMax;
         this.changes = changes;
         this.notices = notices;
-        this.epoch = metadata.metadata().epoch();
+        this.appliedIndex = appliedBefore;
     }
 
     /** The closure of an entry that this node appended. JRaft returns it with the entry, or runs it on failure. */
@@ -137,6 +128,9 @@ final class LogStateMachine extends StateMachineAdapter {
     }
 
     private void apply(Iterator entries) {
+        while (entries.hasNext() && entries.getIndex() <= appliedBefore) {
+            entries.next();
+        }
         while (entries.hasNext()) {
             ReplicatedLog.Context context = entries.done() instanceof Appended appended ? appended.context() : null;
             try {
@@ -153,8 +147,7 @@ final class LogStateMachine extends StateMachineAdapter {
             }
             appliedIndex = entries.getIndex();
             long term = entries.getTerm();
-            beside("checking whether this node's votes count again", this::lookForItself);
-            beside("the epoch", this::noteEpoch);
+            beside("checking the epoch and this node's votes", () -> rules.changed(listener.image()));
             beside("comparing the digest of the state", () -> digests.applied(appliedIndex, term, listener.image()));
             entries.next();
         }
@@ -177,31 +170,6 @@ final class LogStateMachine extends StateMachineAdapter {
         }
     }
 
-    /** Checks whether the log confirms that a leader knows of this node's lost state. */
-    private void lookForItself() {
-        if (lostState.isLost()) {
-            if (elections.hasBegun(listener.image().epoch())) {
-                lostState.elected();
-                return;
-            }
-            State.Rejoined rejoined = listener.image().rejoined(self);
-            if (rejoined != null && lostState.rejoined(rejoined.incarnation(), rejoined.term())) {
-                LOG.info(
-                        "Caught up. Before you restart the next node, check with whatnot status that no node is behind.");
-            }
-        }
-    }
-
-    /** Writes a new epoch to disk in the background. */
-    private void noteEpoch() {
-        long begun = listener.image().epoch();
-        if (begun > epoch) {
-            epoch = begun;
-            LOG.info("Epoch {} has begun.", begun);
-            snapshots.execute(() -> metadata.change(old -> old.withAtLeast(begun, 0)));
-        }
-    }
-
     /** Stops this node because its version is too old. The other nodes continue as if it were down. */
     private void tooOld(UnsupportedLevelException why) {
         LOG.error("this node's version is too old for its cluster: {}", why.getMessage());
@@ -213,9 +181,15 @@ final class LogStateMachine extends StateMachineAdapter {
         listener.members(clients);
         synchronized (leadership) {
             if (followed != null) {
-                listener.following(clientEndpoint.apply(followed));
+                listener.following(rules.clientEndpoint(followed));
             }
         }
+    }
+
+    /** The leader that the engine has been told of, which may be this member; null if there is none. */
+    @Nullable
+    String leader() {
+        return leads ? rules.self() : followed;
     }
 
     /** Whether this node has led or followed since its start. */
@@ -223,31 +197,31 @@ final class LogStateMachine extends StateMachineAdapter {
         return hasKnownLeader;
     }
 
-    private void follow(@Nullable PeerId leader) {
+    private void follow(@Nullable String leader) {
         synchronized (leadership) {
+            leads = false;
             followed = leader;
-            listener.following(leader == null ? null : clientEndpoint.apply(leader));
+            listener.following(leader == null ? null : rules.clientEndpoint(leader));
         }
+        rules.leaderChanged();
     }
 
     private void lead(long term, ReplicatedLog.@Nullable Reforming reforming) {
         synchronized (leadership) {
             followed = null;
             listener.leading(term, reforming);
+            leads = true;
         }
+        rules.leaderChanged();
     }
 
     @Override
     public void onLeaderStart(long term) {
         hasKnownLeader = true;
-        Elections.Unanimous all = elections.won(term);
+        ReplicatedLog.Reforming reforming = rules.won(term);
         LOG.info("This node is the leader in term {}.", term);
         adviseIfLeadersChangeOften(term);
-        if (all == null) {
-            lead(term, null);
-        } else {
-            lead(term, new ReplicatedLog.Reforming(all.longestTtlMillis()));
-        }
+        lead(term, reforming);
     }
 
     private void adviseIfLeadersChangeOften(long term) {
@@ -267,27 +241,29 @@ final class LogStateMachine extends StateMachineAdapter {
     @Override
     public void onStartFollowing(LeaderChangeContext context) {
         hasKnownLeader = true;
-        LOG.info("Following {} in term {}.", context.getLeaderId(), context.getTerm());
+        LOG.info("Following {} in term {}.", describe(context.getLeaderId()), context.getTerm());
         adviseIfLeadersChangeOften(context.getTerm());
-        follow(context.getLeaderId());
+        follow(context.getLeaderId().toString());
     }
 
     @Override
     public void onStopFollowing(LeaderChangeContext context) {
         LOG.info(
                 "No longer following {}: {}.",
-                context.getLeaderId(),
+                describe(context.getLeaderId()),
                 LeadershipReasons.ofFollower(context.getStatus()));
         follow(null);
     }
 
     @Override
     public void onConfigurationCommitted(Configuration configuration) {
-        List<String> voters = configuration.listPeers().stream()
-                .map(peer -> peer.getEndpoint().toString())
-                .sorted()
-                .toList();
+        List<String> voters =
+                configuration.listPeers().stream().map(this::describe).sorted().toList();
         LOG.info("The voters are {}.", voters);
+    }
+
+    private String describe(PeerId member) {
+        return rules.describe(member.toString());
     }
 
     @Override
@@ -359,7 +335,7 @@ final class LogStateMachine extends StateMachineAdapter {
     private Status save(State state, SnapshotWriter writer) {
         Path of = Path.of(writer.getPath());
         try {
-            SnapshotFiles.write(state, writer.getCurrentMeta(), of, folder.isOnDisk(), snapshotsMaySleep);
+            SnapshotFiles.write(state, writer.getCurrentMeta(), of, store.isOnDisk(), snapshotsMaySleep);
         } catch (IOException e) {
             LOG.error("the snapshot can't be written to {}", of, e);
             fatal.stop("a snapshot can't be written to " + of + ": " + e.getMessage()
@@ -377,16 +353,19 @@ final class LogStateMachine extends StateMachineAdapter {
         Path of = Path.of(reader.getPath());
         try {
             SnapshotMeta meta = reader.load();
-            State state = SnapshotFiles.read(meta, of, reader.listFiles(), levelMax);
             long index = meta.getLastIncludedIndex();
-            metadata.noteConfiguration(SnapshotFiles.voters(meta), self);
+            if (index <= appliedBefore) {
+                snapshotIndex = index;
+                return true;
+            }
+            State state = SnapshotFiles.read(meta, of, reader.listFiles(), levelMax);
+            rules.restoring(SnapshotFiles.voters(meta));
             listener.restored(index, state);
             digests.restored(state);
             received.loaded(reader, appliedIndex, index);
             appliedIndex = index;
             snapshotIndex = index;
-            lookForItself();
-            noteEpoch();
+            rules.changed(state);
             afterApplying.run();
             LOG.info("Restored the state from a snapshot: entry {}, revision {}.", index, state.revision());
             return true;
@@ -396,7 +375,7 @@ final class LogStateMachine extends StateMachineAdapter {
         } catch (IOException e) {
             LOG.error("the snapshot in {} can't be used", of, e);
             fatal.stop("the snapshot in " + of + " is damaged and was not used (" + e.getMessage() + "). "
-                    + folder.remedy());
+                    + store.remedy());
             return false;
         }
     }

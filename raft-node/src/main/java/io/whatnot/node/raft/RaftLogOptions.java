@@ -65,6 +65,17 @@ public record RaftLogOptions(
         }
     }
 
+    ReplicaOptions replica() {
+        return new ReplicaOptions(
+                electionTimeoutMillis,
+                electionDelayMillisMax,
+                snapshotEntries,
+                snapshotBytes,
+                logBytesMax,
+                digestEntries,
+                levelMax);
+    }
+
     /** This node's name and advertised endpoints. */
     RaftMember self() {
         return members.stream()

@@ -12,17 +12,16 @@ import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
-import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.time.SystemScheduler;
-import io.whatnot.node.raft.log.LostState;
-import io.whatnot.node.raft.log.MetadataFile;
-import io.whatnot.node.raft.log.MetadataStorage;
-import io.whatnot.node.raft.log.RaftMetadata;
-import io.whatnot.node.raft.recovery.Elections;
+import io.whatnot.node.raft.jraft.EarlyElection;
+import io.whatnot.node.raft.jraft.JRaftFollower;
+import io.whatnot.node.raft.jraft.JRaftGlobals;
+import io.whatnot.node.raft.jraft.RaftProcessors;
+import io.whatnot.node.raft.jraft.Voter;
 import io.whatnot.node.raft.transport.RaftNodeOptions;
 import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.transport.RaftRpcServer;
@@ -104,21 +103,14 @@ final class BrokenStreamTest {
         NodeManager.getInstance().addAddress(self.getEndpoint());
         follower = new Follower(self);
         assertThat(NodeManager.getInstance().add(follower)).isTrue();
-        RaftMetadata blank = RaftMetadata.blank("test", "n2", 1);
-        FatalError fatal = why -> {
-            throw new AssertionError(why);
-        };
-        MetadataStorage metadata = new MetadataStorage(new MetadataFile(folder), blank, fatal);
-        LostState lostState = new LostState(blank, 1, false, scheduler, 0);
+        Voter voter = new PlainVoter();
         RaftProcessors.register(
                 server,
                 threads,
-                new AppendEntriesRequestProcessor(threads),
-                lostState,
-                new Elections(self.toString(), metadata, lostState),
+                voter,
                 new EarlyElection(
                         self.toString(),
-                        new JRaftFollower(self.toString(), () -> null, metadata, lostState, server, leader),
+                        new JRaftFollower(self.toString(), () -> null, voter, server, leader),
                         scheduler,
                         1_000),
                 () -> true,

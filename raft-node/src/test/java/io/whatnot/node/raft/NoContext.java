@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.rpc.RpcContext;
 import org.jspecify.annotations.Nullable;
 
 /** What becomes of an answer that nobody waits for. */
-final class NoContext implements RpcContext {
+public final class NoContext implements RpcContext {
     @Override
     public void sendResponse(Object response) {
         // nobody waits for it

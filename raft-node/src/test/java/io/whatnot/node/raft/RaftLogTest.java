@@ -20,6 +20,7 @@ import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
 import io.whatnot.core.testing.FreePorts;
 import io.whatnot.node.net.NodeTransport;
+import io.whatnot.node.raft.jraft.JRaftOptions;
 import io.whatnot.node.raft.log.MetadataFile;
 import io.whatnot.node.raft.log.RaftMetadata;
 import io.whatnot.node.raft.log.SizedLogStorage;
@@ -242,13 +243,16 @@ final class RaftLogTest {
     @Test
     void aHeartbeatIsNotQuickIfItsTermIsNewOrTheNodeIsFarBehind() throws IOException {
         RaftLog log = open("shop", "n1");
-        assertThat(log.isQuick(heartbeat(0, 0))).as("before the start").isFalse();
+        assertThat(log.replica().isQuick(heartbeat(0, 0)))
+                .as("before the start")
+                .isFalse();
         Told told = start(log);
         awaitLeading(told);
 
-        assertThat(log.isQuick(heartbeat(told.term, 10))).isTrue();
-        assertThat(log.isQuick(heartbeat(told.term + 1, 10))).isFalse();
-        assertThat(log.isQuick(heartbeat(told.term, RaftLog.QUEUE_SIZE))).isFalse();
+        assertThat(log.replica().isQuick(heartbeat(told.term, 10))).isTrue();
+        assertThat(log.replica().isQuick(heartbeat(told.term + 1, 10))).isFalse();
+        assertThat(log.replica().isQuick(heartbeat(told.term, JRaftOptions.QUEUE_SIZE)))
+                .isFalse();
     }
 
     @Test
@@ -257,7 +261,7 @@ final class RaftLogTest {
         Told told = start(log);
         awaitLeading(told);
         log.append(told.term, new byte[1], () -> {});
-        await().until(() -> told.applied.size() == 1 && log.isQuick(heartbeat(told.term, 0)));
+        await().until(() -> told.applied.size() == 1 && log.replica().isQuick(heartbeat(told.term, 0)));
         Path stalledDisk = folder.resolve("raft-metadata.new");
         assertThat(new ProcessBuilder("mkfifo", stalledDisk.toString()).start().waitFor())
                 .isZero();
@@ -265,14 +269,14 @@ final class RaftLogTest {
         log.raiseStoredTtl(3_600_000, () -> {});
 
         try {
-            await().until(() -> !log.isQuick(heartbeat(told.term, 0)));
+            await().until(() -> !log.replica().isQuick(heartbeat(told.term, 0)));
         } finally {
             try (InputStream written = Files.newInputStream(stalledDisk)) {
                 Files.delete(stalledDisk);
                 written.readAllBytes();
             }
         }
-        await().until(() -> log.isQuick(heartbeat(told.term, 0)));
+        await().until(() -> log.replica().isQuick(heartbeat(told.term, 0)));
     }
 
     @Test
@@ -282,7 +286,7 @@ final class RaftLogTest {
         Told told = start(log);
         awaitLeading(told);
 
-        assertThat(log.isQuick(heartbeat(told.term, 0))).isFalse();
+        assertThat(log.replica().isQuick(heartbeat(told.term, 0))).isFalse();
     }
 
     private static AppendEntriesRequest heartbeat(long term, long committedIndex) {
@@ -304,7 +308,7 @@ final class RaftLogTest {
         told.mayApply = new CompletableFuture<>();
         try {
             // Entries that are committed one by one take one place each in the queue of the apply thread.
-            for (int i = 0; i < RaftLog.QUEUE_SIZE; i++) {
+            for (int i = 0; i < JRaftOptions.QUEUE_SIZE; i++) {
                 long last = log.entries().getLastLogIndex();
                 log.append(told.term, new byte[100], () -> {});
                 while (log.entries().getLastLogIndex() == last
@@ -316,7 +320,7 @@ final class RaftLogTest {
             told.mayApply.complete(true);
         }
 
-        await().atMost(Duration.ofSeconds(20)).until(() -> told.applied.size() == RaftLog.QUEUE_SIZE);
+        await().atMost(Duration.ofSeconds(20)).until(() -> told.applied.size() == JRaftOptions.QUEUE_SIZE);
         await().atMost(Duration.ofSeconds(20)).until(() -> log.counters().getOrDefault("snapshots", 0L) > 0);
     }
 

@@ -2,7 +2,6 @@ package io.whatnot.node.raft;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.whatnot.core.model.FeatureLevel;
@@ -12,6 +11,10 @@ import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
 import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.node.net.NodeTransport;
+import io.whatnot.node.raft.jraft.EarlyElection;
+import io.whatnot.node.raft.jraft.JRaftFollower;
+import io.whatnot.node.raft.jraft.RaftProcessors;
+import io.whatnot.node.raft.jraft.Voter;
 import io.whatnot.node.raft.log.LostState;
 import io.whatnot.node.raft.log.MetadataFile;
 import io.whatnot.node.raft.log.MetadataStorage;
@@ -19,7 +22,6 @@ import io.whatnot.node.raft.log.RaftMetadata;
 import io.whatnot.node.raft.membership.Members;
 import io.whatnot.node.raft.membership.RaftMembership;
 import io.whatnot.node.raft.recovery.Bootstrap;
-import io.whatnot.node.raft.recovery.Elections;
 import io.whatnot.node.raft.recovery.Founders;
 import io.whatnot.node.raft.recovery.Rejoin;
 import io.whatnot.node.raft.transport.PeerIds;
@@ -221,15 +223,14 @@ public final class RaftTargets {
                 PeerId self = PeerIds.of(endpoint);
                 RaftRpcServer server =
                         new RaftRpcServer("c", new InetSocketAddress(self.getIp(), self.getPort()), Runnable::run);
+                Voter voter = new PlainVoter();
                 RaftProcessors.register(
                         server,
                         Runnable::run,
-                        new AppendEntriesRequestProcessor(Runnable::run),
-                        lostState,
-                        new Elections(endpoint, metadata, lostState),
+                        voter,
                         new EarlyElection(
                                 endpoint,
-                                new JRaftFollower(endpoint, () -> null, metadata, lostState, server, client),
+                                new JRaftFollower(endpoint, () -> null, voter, server, client),
                                 scheduler,
                                 1_000),
                         () -> true,
@@ -244,7 +245,14 @@ public final class RaftTargets {
                                         fatal,
                                         () -> {}),
                                 new Rejoin(
-                                        log, lostState, endpoint, () -> true, () -> voters, client, scheduler, fatal),
+                                        new OwnLog(log::replica, metadata, member -> false),
+                                        lostState,
+                                        endpoint,
+                                        () -> true,
+                                        () -> voters,
+                                        client,
+                                        scheduler,
+                                        fatal),
                                 new ReplicaDigests(
                                         endpoint, () -> voters, 1_000, Runnable::run, () -> false, notice -> {}, fatal),
                                 new NodeLevels(

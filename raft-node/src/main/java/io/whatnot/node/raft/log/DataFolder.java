@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * the settings, decides whether the node has lost its state. With a complete log of its own, the node has kept its
  * state. Without one, a former voter has lost it. A folder that fits neither case is refused and left unchanged.
  */
-public final class DataFolder {
+public final class DataFolder implements ReplicaStore {
     private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
     private static final long PAUSE_MILLIS = 20;
 
@@ -260,15 +260,22 @@ public final class DataFolder {
         return folder.resolve("volatile");
     }
 
+    @Override
     public MetadataStorage metadata() {
         return metadata;
     }
 
+    @Override
     public SizedLogStorage storage() {
         return storage;
     }
 
-    /** Whether log and snapshots outlive the process. */
+    @Override
+    public boolean isWritingMetadata() {
+        return metadata.isWriting();
+    }
+
+    @Override
     public boolean isOnDisk() {
         return onDisk;
     }
@@ -283,16 +290,17 @@ public final class DataFolder {
         return forced;
     }
 
-    /** Returns the folder for files that need not outlive the process. */
+    @Override
     public Path volatileFolder() {
         return volatileIn(folder);
     }
 
+    @Override
     public Path snapshots() {
         return onDisk ? logFolder.snapshots() : volatileFolder().resolve("snapshots");
     }
 
-    /** Returns the advice for the operator if the log or the snapshots can't be used. */
+    @Override
     public String remedy() {
         return onDisk ? logFolder.remedy() : "Start the node again: the leader sends it the data";
     }
@@ -321,6 +329,7 @@ public final class DataFolder {
      * Marks the data on disk as unusable, because it may be wrong. The node next starts with lost state, and gets all
      * data from the leader.
      */
+    @Override
     public synchronized void distrust() {
         if (onDisk) {
             writeOwner(false, false);

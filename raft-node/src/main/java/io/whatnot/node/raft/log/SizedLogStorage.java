@@ -40,14 +40,12 @@ public interface SizedLogStorage extends LogStorage {
         return new Voters(
                 entry.getId().getTerm(),
                 entry.getId().getIndex(),
-                endpoints(entry.getPeers()),
-                endpoints(entry.getOldPeers()),
-                endpoints(entry.getLearners()));
+                names(entry.getPeers()),
+                names(entry.getOldPeers()),
+                names(entry.getLearners()));
     }
 
-    private static List<String> endpoints(@Nullable Collection<PeerId> peers) {
-        return peers == null
-                ? List.of()
-                : peers.stream().map(peer -> peer.getEndpoint().toString()).toList();
+    private static List<String> names(@Nullable Collection<PeerId> peers) {
+        return peers == null ? List.of() : peers.stream().map(PeerId::toString).toList();
     }
 }

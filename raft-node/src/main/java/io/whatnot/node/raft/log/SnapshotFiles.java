@@ -1,6 +1,5 @@
 package io.whatnot.node.raft.log;
 
-import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import io.whatnot.core.state.ImageReader;
 import io.whatnot.core.state.ImageWriter;
@@ -103,14 +102,8 @@ public final class SnapshotFiles {
         return new Voters(
                 meta.getLastIncludedTerm(),
                 meta.getLastIncludedIndex(),
-                endpoints(meta.getPeersList()),
-                endpoints(meta.getOldPeersList()),
-                endpoints(meta.getLearnersList()));
-    }
-
-    private static List<String> endpoints(List<String> peers) {
-        return peers.stream()
-                .map(peer -> PeerId.parsePeer(peer).getEndpoint().toString())
-                .toList();
+                meta.getPeersList(),
+                meta.getOldPeersList(),
+                meta.getLearnersList());
     }
 }

@@ -4,15 +4,12 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
-import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.node.raft.jraft.ConfigurationChanges;
 import io.whatnot.node.raft.log.LostState;
 import io.whatnot.node.raft.log.MetadataStorage;
 import io.whatnot.node.raft.transport.PeerIds;
-import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Passes membership changes to JRaft, and provides this node's status for the other members. */
@@ -37,6 +34,7 @@ public final class RaftMembership implements Members.Here, MembershipChanges.Con
     private final MetadataStorage metadata;
     private final LostState lostState;
     private final Log log;
+    private final ConfigurationChanges configuration;
     private @Nullable MembershipChanges changes;
 
     public RaftMembership(String self, MetadataStorage metadata, LostState lostState, Log log) {
@@ -44,6 +42,7 @@ public final class RaftMembership implements Members.Here, MembershipChanges.Con
         this.metadata = metadata;
         this.lostState = lostState;
         this.log = log;
+        this.configuration = new ConfigurationChanges(log::node);
     }
 
     /** Makes nodes that {@code changes} is adding count as members. */
@@ -122,45 +121,22 @@ public final class RaftMembership implements Members.Here, MembershipChanges.Con
 
     @Override
     public void addLearner(String raft, Closure done) {
-        change(done, (node, then) -> node.addLearners(List.of(PeerIds.of(raft)), then));
+        configuration.addLearner(raft, done);
     }
 
     @Override
     public void removeLearner(String raft, Closure done) {
-        change(done, (node, then) -> node.removeLearners(List.of(PeerIds.of(raft)), then));
+        configuration.removeLearner(raft, done);
     }
 
-    /**
-     * JRaft notices that the new voter has caught up only from an answer to an append, and misses an answer that comes
-     * very early. In an idle cluster it would then wait for ever, so this also appends an entry that changes nothing.
-     */
     @Override
     public void addVoter(String raft, Closure done) {
-        change(done, (node, then) -> {
-            node.addPeer(PeerIds.of(raft), then);
-            Task empty = new Task();
-            empty.setData(ByteBuffer.wrap(ReplicatedLog.emptyEntry()));
-            node.apply(empty);
-        });
+        configuration.addVoter(raft, done);
     }
 
     @Override
     public void removeVoter(String raft, Closure done) {
-        change(done, (node, then) -> node.removePeer(PeerIds.of(raft), then));
-    }
-
-    private void change(Closure done, BiConsumer<Node, Closure> how) {
-        Node running = log.node();
-        if (running == null) {
-            done.run(new Status(RaftError.EPERM, "the node is not running"));
-            return;
-        }
-        try {
-            how.accept(running, done);
-        } catch (IllegalArgumentException | IllegalStateException e) {
-            // JRaft throws these if the configuration has just changed.
-            done.run(new Status(RaftError.EBUSY, "%s", e.getMessage()));
-        }
+        configuration.removeVoter(raft, done);
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.whatnot.node.raft.transport;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
-import io.whatnot.node.raft.CommitNotices;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

@@ -19,7 +19,6 @@ import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.core.wire.NodeChannel;
 import io.whatnot.node.net.PeerChannels;
-import io.whatnot.node.raft.CommitNotices;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -174,11 +173,11 @@ public final class RaftRpcClient implements RpcClient {
 
     private RaftStream.ResponseHandler noting(
             CommitNotices notices, String to, AppendEntriesRequest request, RaftStream.ResponseHandler answer) {
-        notices.appending(to, request, notice -> notice(to, notice));
+        notices.appending(request.getPeerId(), request, notice -> notice(to, notice));
         return (result, failure) -> {
             answer.complete(result, failure);
             if (result instanceof AppendEntriesResponse appended && appended.getSuccess()) {
-                notices.acknowledged(to, request);
+                notices.acknowledged(request.getPeerId(), request);
             }
         };
     }

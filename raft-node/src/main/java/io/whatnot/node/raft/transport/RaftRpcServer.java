@@ -200,6 +200,11 @@ public final class RaftRpcServer implements RpcServer {
         processors.put(processor.interest(), processor);
     }
 
+    /** From now on, a request for this processor ends its stream. */
+    public void unregisterProcessor(RpcProcessor<?> processor) {
+        processors.remove(processor.interest(), processor);
+    }
+
     @Override
     public int boundPort() {
         Server running = server;

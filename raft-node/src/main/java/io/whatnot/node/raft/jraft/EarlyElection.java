@@ -1,6 +1,7 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.jraft;
 
 import io.whatnot.core.time.Scheduler;
+import io.whatnot.node.raft.transport.PeerIds;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -17,11 +18,11 @@ import org.slf4j.LoggerFactory;
  * no lease relies on a time in which no other leader can be elected.
  *
  * <p>All followers notice at the same moment, and a split vote would cost a whole time-out. So they take turns in the
- * order of their endpoints. A follower refuses its pre-vote to a later one whose log is as long as its own, and pauses
+ * order of their names. A follower refuses its pre-vote to a later one whose log is as long as its own, and pauses
  * after it has granted one. Of two followers, only one can thus become a candidate. All this lasts for one election
  * time-out; then the usual rules apply alone.
  */
-final class EarlyElection {
+public final class EarlyElection {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyElection.class);
 
     /** The first attempt may only show that an old connection is broken. The second needs a new one. */
@@ -35,14 +36,14 @@ final class EarlyElection {
     static final long PAUSE_MILLIS_MAX = 200;
 
     /** What became of a ping. */
-    enum Ping {
+    public enum Ping {
         ANSWERED,
         SILENT,
         FAILED
     }
 
-    /** This node's part in Raft. Nodes are named by their Raft endpoints. */
-    interface Follower {
+    /** This node's part in Raft. Nodes are named as in {@link PeerIds}. */
+    public interface Follower {
         /** Whether it is a follower in this term. */
         boolean followsIn(long term);
 
@@ -92,7 +93,7 @@ final class EarlyElection {
     private volatile @Nullable Loss latest;
 
     /** The scheduler's tasks may have to wait for JRaft's lock. */
-    EarlyElection(String self, Follower follower, Scheduler scheduler, long electionTimeoutMillis) {
+    public EarlyElection(String self, Follower follower, Scheduler scheduler, long electionTimeoutMillis) {
         this.self = self;
         this.follower = follower;
         this.scheduler = scheduler;
@@ -100,7 +101,7 @@ final class EarlyElection {
     }
 
     /** A stream has closed on which a node acted as the leader of that term. Does not block. */
-    void streamClosed(String leader, long term) {
+    public void streamClosed(String leader, long term) {
         scheduler.schedule(0, () -> {
             long now = scheduler.nanoTime();
             if (follower.followsIn(term) && !follower.isConnectedFrom(leader)) {

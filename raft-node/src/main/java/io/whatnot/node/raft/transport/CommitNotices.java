@@ -1,4 +1,4 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.transport;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import io.whatnot.core.time.Scheduler;
@@ -25,6 +25,9 @@ public final class CommitNotices {
 
     private static final long PAUSE_MILLIS = 2;
 
+    /** A follower that got no entries for this long may have been removed. */
+    private static final long FORGET_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private static final class Follower {
         private final Consumer<AppendEntriesRequest> send;
         private long sentIndex;
@@ -43,7 +46,7 @@ public final class CommitNotices {
     private long appliedIndex;
     private boolean pausing;
 
-    CommitNotices(Scheduler scheduler) {
+    public CommitNotices(Scheduler scheduler) {
         this.scheduler = scheduler;
     }
 
@@ -54,8 +57,13 @@ public final class CommitNotices {
      */
     public synchronized void appending(
             String follower, AppendEntriesRequest request, Consumer<AppendEntriesRequest> send) {
-        Follower to = followers.computeIfAbsent(follower, absent -> new Follower(send));
         long now = scheduler.nanoTime();
+        Follower to = followers.get(follower);
+        if (to == null) {
+            followers.values().removeIf(other -> now - other.sentNanos > FORGET_NANOS);
+            to = new Follower(send);
+            followers.put(follower, to);
+        }
         to.sparse = to.sentNanos == 0 || now - to.sentNanos > SPARSE_NANOS;
         to.sentNanos = now;
         to.sentIndex = lastIndex(request);
@@ -86,7 +94,7 @@ public final class CommitNotices {
     }
 
     /** Called when this node has applied all entries up to the index. */
-    void applied(long index) {
+    public void applied(long index) {
         synchronized (this) {
             appliedIndex = index;
             if (followers.isEmpty()) {
@@ -97,7 +105,7 @@ public final class CommitNotices {
     }
 
     /** Called when this node is no longer the leader. */
-    synchronized void forget() {
+    public synchronized void forget() {
         followers.clear();
     }
 

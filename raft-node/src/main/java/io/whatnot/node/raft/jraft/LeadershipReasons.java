@@ -1,21 +1,21 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.jraft;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
 
 /** Explains to operators why a leadership ended. JRaft's own messages are written for its developers. */
-final class LeadershipReasons {
+public final class LeadershipReasons {
     private LeadershipReasons() {}
 
     /** Why this node does not lead any more. */
-    static String ofLeader(Status status) {
+    public static String ofLeader(Status status) {
         return status.getRaftError() == RaftError.ERAFTTIMEDOUT
                 ? "a majority did not answer in time. The other nodes may just be slow"
                 : common(status);
     }
 
     /** Why this node does not follow its leader any more. */
-    static String ofFollower(Status status) {
+    public static String ofFollower(Status status) {
         if (status.getRaftError() != RaftError.ERAFTTIMEDOUT) {
             return common(status);
         }

@@ -1,4 +1,4 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.jraft;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * <p>JRaft's timer keeps this object for 2 s, even after the answer. So it drops its callback at once. Otherwise all
  * reads of the last 2 s would stay in memory, and cause long pauses of the garbage collector.
  */
-final class ReadIndexCall extends ReadIndexClosure {
+public final class ReadIndexCall extends ReadIndexClosure {
     private final AtomicReference<@Nullable ReadIndexCallback> unanswered;
 
-    ReadIndexCall(ReadIndexCallback callback) {
+    public ReadIndexCall(ReadIndexCallback callback) {
         this.unanswered = new AtomicReference<>(callback);
     }
 
@@ -31,7 +31,7 @@ final class ReadIndexCall extends ReadIndexClosure {
         }
     }
 
-    void fail(String why) {
+    public void fail(String why) {
         ReadIndexCallback callback = unanswered.getAndSet(null);
         if (callback != null) {
             callback.failed(why);

@@ -1,21 +1,21 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.jraft;
 
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.function.Consumer;
 
 /** Releases the snapshots that this node has received from a leader, and warns if it catches up too slowly. */
-final class ReceivedSnapshots {
+public final class ReceivedSnapshots {
     private final Consumer<String> warn;
     private volatile boolean hasStarted;
     private long lastIndex = -1;
 
-    ReceivedSnapshots(Consumer<String> warn) {
+    public ReceivedSnapshots(Consumer<String> warn) {
         this.warn = warn;
     }
 
     /** JRaft has started. Before this, it can only load the node's own snapshot, whose reader it closes itself. */
-    void started() {
+    public void started() {
         hasStarted = true;
     }
 
@@ -26,7 +26,7 @@ final class ReceivedSnapshots {
      * @param appliedBefore the last entry that this node had before
      * @param index the last entry in the snapshot
      */
-    void loaded(Closeable reader, long appliedBefore, long index) {
+    public void loaded(Closeable reader, long appliedBefore, long index) {
         if (!hasStarted) {
             return;
         }

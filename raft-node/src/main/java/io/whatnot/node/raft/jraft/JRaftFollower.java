@@ -1,4 +1,4 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.jraft;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.core.NodeImpl;
@@ -8,9 +8,7 @@ import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.util.Utils;
-import io.whatnot.node.raft.EarlyElection.Ping;
-import io.whatnot.node.raft.log.LostState;
-import io.whatnot.node.raft.log.MetadataStorage;
+import io.whatnot.node.raft.jraft.EarlyElection.Ping;
 import io.whatnot.node.raft.transport.PeerIds;
 import io.whatnot.node.raft.transport.RaftNodeOptions;
 import io.whatnot.node.raft.transport.RaftRpcClient;
@@ -27,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * What an {@link EarlyElection} needs of JRaft. JRaft has no public way to let a leader time out early: its {@code
  * TimeoutNow} skips the pre-vote. So this class uses two private members of {@link NodeImpl}.
  */
-final class JRaftFollower implements EarlyElection.Follower {
+public final class JRaftFollower implements EarlyElection.Follower {
     private static final long PING_MILLIS = 1_000;
 
     /** When the node last heard from its leader, or last changed its term. */
@@ -49,23 +47,16 @@ final class JRaftFollower implements EarlyElection.Follower {
 
     private final String self;
     private final Supplier<@Nullable Node> node;
-    private final MetadataStorage metadata;
-    private final LostState lostState;
+    private final Voter voter;
     private final RaftRpcServer server;
     private final RaftRpcClient peers;
 
     /** The supplier returns null while JRaft is not running. */
-    JRaftFollower(
-            String self,
-            Supplier<@Nullable Node> node,
-            MetadataStorage metadata,
-            LostState lostState,
-            RaftRpcServer server,
-            RaftRpcClient peers) {
+    public JRaftFollower(
+            String self, Supplier<@Nullable Node> node, Voter voter, RaftRpcServer server, RaftRpcClient peers) {
         this.self = self;
         this.node = node;
-        this.metadata = metadata;
-        this.lostState = lostState;
+        this.voter = voter;
         this.server = server;
         this.peers = peers;
     }
@@ -73,12 +64,12 @@ final class JRaftFollower implements EarlyElection.Follower {
     @Override
     public boolean followsIn(long term) {
         Node running = node.get();
-        return running != null && running.getNodeState() == State.STATE_FOLLOWER && metadata.getTerm() == term;
+        return running != null && running.getNodeState() == State.STATE_FOLLOWER && voter.term() == term;
     }
 
     @Override
     public boolean mayVote() {
-        return !lostState.isLost() && !lostState.isQuiet() && voters().contains(self);
+        return voter.mayStand() && voters().contains(self);
     }
 
     @Override
@@ -89,7 +80,7 @@ final class JRaftFollower implements EarlyElection.Follower {
 
     @Override
     public List<String> voters() {
-        return metadata.metadata().configuration().all();
+        return voter.voters();
     }
 
     @Override
@@ -108,10 +99,10 @@ final class JRaftFollower implements EarlyElection.Follower {
     }
 
     @Override
-    public void ping(String endpoint, Consumer<Ping> outcome) {
+    public void ping(String member, Consumer<Ping> outcome) {
         try {
             peers.invokeAsync(
-                    PeerIds.of(endpoint).getEndpoint(),
+                    PeerIds.of(member).getEndpoint(),
                     PingRequest.newBuilder().setSendTimestamp(0).build(),
                     new InvokeContext(),
                     (answer, failure) -> outcome.accept(outcomeOf(failure)),

@@ -1,4 +1,4 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.jraft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.jraft;
 
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
@@ -16,72 +16,58 @@ import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.google.protobuf.Message;
-import io.whatnot.node.raft.log.LostState;
-import io.whatnot.node.raft.recovery.Elections;
 import io.whatnot.node.raft.transport.RaftRpcServer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
  * Registers the handlers for requests from other nodes: JRaft's requests, except those of its CLI, and Whatnot's own.
- * The election handlers add the rules for nodes with lost state.
  */
-final class RaftProcessors {
+public final class RaftProcessors {
     private RaftProcessors() {}
 
-    static void register(
+    /** Returns all handlers that it has registered. */
+    public static List<RpcProcessor<?>> register(
             RaftRpcServer server,
             Executor executor,
-            AppendEntriesRequestProcessor appends,
-            LostState lostState,
-            Elections elections,
+            Voter voter,
             EarlyElection early,
             BooleanSupplier serves,
             BooleanSupplier stopping,
             List<RpcProcessor<?>> ours) {
         // Do not notify this processor of closed streams. It would restart the numbering of the leader's requests. A
         // late response to an old request would then be matched to a new request, whose own response would be lost.
-        server.registerProcessor(appends);
-        server.registerProcessor(new SnapshotChunks(executor));
-        server.registerProcessor(new InstallSnapshotRequestProcessor(executor));
-        server.registerProcessor(new PingRequestProcessor(executor));
-        server.registerProcessor(new ReadIndexes(executor, serves));
-        server.registerProcessor(new Votes(executor, lostState, elections, early));
-        server.registerProcessor(new TimeoutsNow(executor, () -> lostState.isLost() || lostState.isQuiet(), stopping));
-        ours.forEach(server::registerProcessor);
+        AppendEntriesRequestProcessor appends = new AppendEntriesRequestProcessor(executor);
+        List<RpcProcessor<?>> all = new ArrayList<>(ours);
+        all.add(appends);
+        all.add(new SnapshotChunks(executor));
+        all.add(new InstallSnapshotRequestProcessor(executor));
+        all.add(new PingRequestProcessor(executor));
+        all.add(new ReadIndexes(executor, serves));
+        all.add(new Votes(executor, voter, early));
+        all.add(new TimeoutsNow(executor, () -> !voter.mayStand(), stopping));
+        all.forEach(server::registerProcessor);
+        return all;
     }
 
-    /** Adds conditions to granted votes. Grants no vote right after a start, or without a known configuration. */
+    /** Lets an {@link EarlyElection} judge pre-votes, and the {@link Voter} votes. */
     private static final class Votes extends RequestVoteRequestProcessor {
-        private final LostState lostState;
-        private final Elections elections;
+        private final Voter voter;
         private final EarlyElection early;
 
-        Votes(Executor executor, LostState lostState, Elections elections, EarlyElection early) {
+        Votes(Executor executor, Voter voter, EarlyElection early) {
             super(executor);
-            this.lostState = lostState;
-            this.elections = elections;
+            this.voter = voter;
             this.early = early;
         }
 
         @Override
         public Message processRequest0(RaftServerService service, RequestVoteRequest request, RpcRequestClosure done) {
-            if (request.getPreVote()) {
-                return preVote(service, request, done);
-            }
-            if (lostState.isQuiet() || !elections.knowsVoters()) {
-                // Return the requested term, not a higher one, so that this refusal makes no node step down.
-                return RequestVoteResponse.newBuilder()
-                        .setTerm(request.getTerm())
-                        .setGranted(false)
-                        .build();
-            }
-            boolean conditional = lostState.isLost();
-            Message response = super.processRequest0(service, request, done);
-            return response instanceof RequestVoteResponse vote && vote.getGranted()
-                    ? elections.grant(vote, conditional)
-                    : response;
+            return request.getPreVote()
+                    ? preVote(service, request, done)
+                    : voter.vote(request, () -> super.processRequest0(service, request, done));
         }
 
         private Message preVote(RaftServerService service, RequestVoteRequest request, RpcRequestClosure done) {

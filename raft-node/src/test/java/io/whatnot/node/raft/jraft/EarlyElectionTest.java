@@ -1,9 +1,9 @@
-package io.whatnot.node.raft;
+package io.whatnot.node.raft.jraft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.engine.VirtualScheduler;
-import io.whatnot.node.raft.EarlyElection.Ping;
+import io.whatnot.node.raft.jraft.EarlyElection.Ping;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

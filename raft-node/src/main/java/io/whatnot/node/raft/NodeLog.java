@@ -1,0 +1,41 @@
+package io.whatnot.node.raft;
+
+import io.whatnot.core.engine.ReplicatedLog;
+import java.util.List;
+import java.util.Map;
+
+/** The engine's log, and what the node around the engine asks of it. */
+public interface NodeLog extends ReplicatedLog {
+    /** This node's role in one word, such as leader or follower. */
+    String role();
+
+    /** All known members. */
+    List<Listed> members();
+
+    /** The size of the log and the counters of snapshots, for the node's status. */
+    Map<String, Long> counters();
+
+    /** When this node learned of the latest leader, in milliseconds since 1970; 0 if it has known none. */
+    long leaderSinceMillis();
+
+    /** The term as far as this node knows. */
+    long term();
+
+    /** Whether this node has founded or joined a cluster. */
+    boolean hasCluster();
+
+    /**
+     * Transfers leadership, before the node stops.
+     *
+     * @return whether this node was the leader and now follows another node
+     */
+    boolean handOver();
+
+    /**
+     * A member, as far as this node knows.
+     *
+     * @param who its name and endpoints; if unknown, the name is the Raft endpoint and the client endpoint is empty
+     * @param role voter or learner; "not a member now" for a node in the settings that is neither
+     */
+    record Listed(RaftMember who, String role) {}
+}

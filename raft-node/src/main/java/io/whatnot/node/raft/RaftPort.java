@@ -1,0 +1,106 @@
+package io.whatnot.node.raft;
+
+import com.google.common.base.Throwables;
+import io.whatnot.core.time.SystemScheduler;
+import io.whatnot.core.wire.Endpoints;
+import io.whatnot.node.net.NodeTransport;
+import io.whatnot.node.raft.transport.FirstReleaseGuard;
+import io.whatnot.node.raft.transport.RaftNodeOptions;
+import io.whatnot.node.raft.transport.RaftRpcClient;
+import io.whatnot.node.raft.transport.RaftRpcServer;
+import io.whatnot.node.raft.transport.VoteInterceptor;
+import java.io.IOException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** A node's port for the other nodes, and what it needs to call theirs. It can outlive a {@link Replica}. */
+public final class RaftPort implements AutoCloseable {
+    private static final int RPC_THREADS = 8;
+
+    private final String cluster;
+    private final String listen;
+    private final NodeTransport transport;
+    private final ExecutorService threads =
+            Executors.newFixedThreadPool(RPC_THREADS, Threads.named("whatnot-raft-rpc-"));
+    private final SystemScheduler scheduler = new SystemScheduler("whatnot-raft-peers");
+    private final RaftRpcServer server;
+    private @Nullable FirstReleaseGuard guard;
+    private LongSupplier clusterId = () -> 0;
+
+    /**
+     * Creates a port that does not listen yet.
+     *
+     * @param cluster nodes that give another name are refused
+     */
+    public RaftPort(String cluster, String listen, NodeTransport transport) {
+        this.cluster = cluster;
+        this.listen = listen;
+        this.transport = transport;
+        this.server = new RaftRpcServer(cluster, Endpoints.address(listen), transport.forNodes(), threads);
+    }
+
+    /** Keeps away the nodes of other clusters and of the first release. Call before any other method. */
+    void restrict(LongSupplier clusterId, FirstReleaseGuard guard) {
+        this.clusterId = clusterId;
+        this.guard = guard;
+        server.refuseOtherClusters(clusterId);
+    }
+
+    /**
+     * Begins to listen.
+     *
+     * @param remedy what the operator can do if it can't
+     */
+    public void listen(String remedy) throws IOException {
+        try {
+            server.listen();
+        } catch (IOException e) {
+            throw new IOException(
+                    "can't listen for other nodes at " + listen + ": "
+                            + Throwables.getRootCause(e).getMessage() + ". Is another node running there? " + remedy,
+                    e);
+        }
+    }
+
+    public RaftRpcServer server() {
+        return server;
+    }
+
+    /** Runs the requests of other nodes that may block. */
+    Executor threads() {
+        return threads;
+    }
+
+    /** Runs Whatnot's own requests to other nodes, and metadata writes in the background. */
+    public SystemScheduler scheduler() {
+        return scheduler;
+    }
+
+    /**
+     * Creates a client for Whatnot's own requests. The caller must shut it down.
+     *
+     * @param name the other node keeps only the latest stream of each name
+     */
+    public RaftRpcClient newClient(String name) {
+        RaftRpcClient client = new RaftRpcClient();
+        client.configure(options(name, null, false));
+        return client;
+    }
+
+    RaftNodeOptions options(String name, @Nullable VoteInterceptor votes, boolean logOnDisk) {
+        RaftNodeOptions options = new RaftNodeOptions(cluster, name, votes, logOnDisk)
+                .with(transport.toNodes())
+                .withClusterId(clusterId);
+        return guard == null ? options : options.with(guard);
+    }
+
+    @Override
+    public void close() {
+        scheduler.close();
+        server.shutdown();
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,36 @@
+package io.whatnot.node.raft.jraft;
+
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.core.State;
+import com.alipay.sofa.jraft.entity.PeerId;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Transfers leadership, so that the cluster need not wait for an election timeout when its leader stops. JRaft stops
+ * reporting the node as leader once the transfer begins. But the node must keep running until its successor has caught
+ * up and been asked to take over.
+ */
+public final class HandOver {
+    private static final long TRANSFER_MILLIS = 2_000;
+    private static final long POLL_MILLIS = 2;
+
+    private HandOver() {}
+
+    /** Waits for the transfer, and returns whether this node now follows another. */
+    public static boolean to(Node running, PeerId successor) throws InterruptedException {
+        Status status = running.transferLeadershipTo(successor);
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TRANSFER_MILLIS);
+        while (status.isOk() && System.nanoTime() - end < 0) {
+            PeerId leader = running.getLeaderId();
+            if (running.getNodeState() == State.STATE_FOLLOWER && leader != null && !leader.isEmpty()) {
+                return true;
+            }
+            if (running.getNodeState() == State.STATE_LEADER) {
+                return false; // the other node did not take over
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+        return false;
+    }
+}

@@ -1,0 +1,51 @@
+package io.whatnot.node.raft.jraft;
+
+import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
+import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.option.ReadOnlyOption;
+import com.alipay.sofa.jraft.storage.LogStorage;
+import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import io.whatnot.node.raft.log.ReplicaStore;
+
+/** How Whatnot configures JRaft. */
+public final class JRaftOptions {
+    /** Heartbeats are most of an idle cluster's work. A follower starts an election only after missing this many. */
+    private static final int HEARTBEATS_IN_ELECTION_TIMEOUT = 5;
+
+    /** The size of JRaft's queues. A thread that adds to a full queue waits. */
+    public static final int QUEUE_SIZE = 4_096;
+
+    private JRaftOptions() {}
+
+    public static void configure(
+            NodeOptions nodeOptions, ReplicaStore store, int electionTimeoutMillis, int electionDelayMillisMax) {
+        nodeOptions.setElectionTimeoutMs(electionTimeoutMillis);
+        nodeOptions.setSnapshotIntervalSecs(0); // by size, not by time
+        nodeOptions.setDisableCli(true);
+        nodeOptions.setTimerPoolSize(2);
+        nodeOptions.setRpcDefaultTimeout(2_000);
+        nodeOptions.setLogUri(store.volatileFolder().toString());
+        nodeOptions.setRaftMetaUri(store.volatileFolder().toString());
+        nodeOptions.setSnapshotUri(store.snapshots().toString());
+        nodeOptions.setServiceFactory(new DefaultJRaftServiceFactory() {
+            @Override
+            public LogStorage createLogStorage(String uri, RaftOptions raftOptions) {
+                return store.storage();
+            }
+
+            @Override
+            public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions raftOptions) {
+                return store.metadata();
+            }
+        });
+        RaftOptions raftOptions = nodeOptions.getRaftOptions();
+        raftOptions.setMaxElectionDelayMs(electionDelayMillisMax);
+        raftOptions.setElectionHeartbeatFactor(HEARTBEATS_IN_ELECTION_TIMEOUT);
+        raftOptions.setSync(store.isOnDisk()); // of log and snapshots; the metadata is synced in any case
+        raftOptions.setDisruptorBufferSize(QUEUE_SIZE);
+        raftOptions.setMaxReplicatorInflightMsgs(64);
+        raftOptions.setMaxBodySize(256 << 10);
+        raftOptions.setReadOnlyOptions(ReadOnlyOption.ReadOnlySafe);
+    }
+}
