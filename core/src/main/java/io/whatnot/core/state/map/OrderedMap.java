@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.ConcurrentModificationException;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
-import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -24,26 +23,18 @@ import org.jspecify.annotations.Nullable;
 public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> {
     private static final int ITEMS_MAX = 32;
     private static final int ITEMS_MIN = 8;
-    private static final OrderedMap<?, ?> EMPTY =
-            new OrderedMap<>(Comparator.<Integer>naturalOrder(), null, null, null);
-    private static final long[] NO_ABBREVIATIONS = {};
+    private static final OrderedMap<?, ?> EMPTY = new OrderedMap<>(Comparator.<Integer>naturalOrder(), null, null);
     private static final Node EMPTY_LEAF = new Node(null, true);
     private static final Node[] NO_NODES = {};
     private static final int[] NO_POSITIONS = {};
 
     private final Comparator<? super K> order;
-    private final @Nullable ToLongFunction<? super K> abbreviator;
     private final @Nullable Edit edit;
     private @Nullable Node root;
     private int changes;
 
-    private OrderedMap(
-            Comparator<? super K> order,
-            @Nullable ToLongFunction<? super K> abbreviator,
-            @Nullable Node root,
-            @Nullable Edit edit) {
+    private OrderedMap(Comparator<? super K> order, @Nullable Node root, @Nullable Edit edit) {
         this.order = order;
-        this.abbreviator = abbreviator;
         this.root = root;
         this.edit = edit;
     }
@@ -66,18 +57,7 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
 
     /** An empty map of keys in that order. */
     public static <K, V> OrderedMap<K, V> empty(Comparator<? super K> order) {
-        return new OrderedMap<>(order, null, null, null);
-    }
-
-    /**
-     * An empty map that stores a number beside each key, and reads a key only if the numbers are equal. In a large map,
-     * this saves most cache misses of a search. It costs 8 bytes for each key. The idea is that of PostgreSQL's
-     * "abbreviated keys".
-     *
-     * @param abbreviator gives the number of a key; a smaller key must never have a greater number
-     */
-    public static <K, V> OrderedMap<K, V> empty(Comparator<? super K> order, ToLongFunction<? super K> abbreviator) {
-        return new OrderedMap<>(order, abbreviator, null, null);
+        return new OrderedMap<>(order, null, null);
     }
 
     /** The number of keys. */
@@ -201,7 +181,7 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
 
     private OrderedMap<K, V> with(Edit edit, @Nullable Node root) {
         if (this.edit != edit) {
-            return new OrderedMap<>(order, abbreviator, root, edit);
+            return new OrderedMap<>(order, root, edit);
         }
         this.root = root;
         changes++;
@@ -265,12 +245,6 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
             // A node's first key is not kept up to date, so use the parent's separator.
             left.slots[2 * left.count] = parent.key(at + 1);
         }
-        if (abbreviator != null) {
-            long[] both = Arrays.copyOf(left.abbreviations, left.count + right.count);
-            System.arraycopy(right.abbreviations, 0, both, left.count, right.count);
-            both[left.count] = abbreviator.applyAsLong(key(left, left.count)); // this key can be the separator
-            left.abbreviations = both;
-        }
         left.count += right.count;
         left.weight += right.weight;
         parent.setItem(at, left);
@@ -289,10 +263,6 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
         right.ensure(moved);
         System.arraycopy(left.slots, 2 * keep, right.slots, 0, 2 * moved);
         Arrays.fill(left.slots, 2 * keep, 2 * left.count, null);
-        if (abbreviator != null) {
-            right.abbreviations = Arrays.copyOfRange(left.abbreviations, keep, left.count);
-            left.abbreviations = Arrays.copyOf(left.abbreviations, keep);
-        }
         left.count = keep;
         right.count = moved;
         right.weigh();
@@ -301,12 +271,6 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
     }
 
     private void insertAt(Node node, int at, K key, @Nullable Object item) {
-        if (abbreviator != null) {
-            long[] more = Arrays.copyOf(node.abbreviations, node.count + 1);
-            System.arraycopy(node.abbreviations, at, more, at + 1, node.count - at);
-            more[at] = abbreviator.applyAsLong(key);
-            node.abbreviations = more;
-        }
         node.ensure(node.count + 1);
         System.arraycopy(node.slots, 2 * at, node.slots, 2 * at + 2, 2 * (node.count - at));
         node.slots[2 * at] = key;
@@ -318,11 +282,6 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
     }
 
     private void removeAt(Node node, int at) {
-        if (abbreviator != null) {
-            long[] fewer = Arrays.copyOf(node.abbreviations, node.count - 1);
-            System.arraycopy(node.abbreviations, at + 1, fewer, at, node.count - at - 1);
-            node.abbreviations = fewer;
-        }
         System.arraycopy(node.slots, 2 * at + 2, node.slots, 2 * at, 2 * (node.count - at - 1));
         node.count--;
         node.slots[2 * node.count] = null;
@@ -352,9 +311,6 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
         if (key instanceof Long number && order == EMPTY.order) {
             return searchNumber(node, number, from);
         }
-        if (abbreviator != null) {
-            return searchAbbreviated(node, key, abbreviator.applyAsLong(key), from);
-        }
         // Calling the key directly saves a cast and a call in each step.
         @SuppressWarnings("unchecked") // empty() takes only such keys
         Comparable<K> natural = order == EMPTY.order ? (Comparable<K>) key : null;
@@ -364,26 +320,6 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
             int middle = (low + high) >>> 1;
             int compared =
                     natural != null ? natural.compareTo(key(node, middle)) : order.compare(key, key(node, middle));
-            if (compared == 0) {
-                return middle;
-            }
-            if (compared > 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return -low - 1;
-    }
-
-    private int searchAbbreviated(Node node, K key, long abbreviation, int from) {
-        int low = from;
-        int high = node.count;
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            long found = node.abbreviations[middle];
-            int compared =
-                    found == abbreviation ? order.compare(key, key(node, middle)) : Long.compare(abbreviation, found);
             if (compared == 0) {
                 return middle;
             }
@@ -453,9 +389,6 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
         @Nullable
         Object[] slots;
 
-        /** The number of each key, if the map has an abbreviator. Copies of a node share it, so it never changes. */
-        long[] abbreviations = NO_ABBREVIATIONS;
-
         int count;
         /** How many keys there are in all the leaves below. */
         int weight;
@@ -475,7 +408,6 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
                 return this;
             }
             Node copy = new Node(edit, leaf, Arrays.copyOf(slots, Math.min(SLOTS_MAX, 2 * count + 2)));
-            copy.abbreviations = abbreviations;
             copy.count = count;
             copy.weight = weight;
             return copy;

@@ -8,8 +8,7 @@ import io.whatnot.core.state.map.OrderedMap;
  * A registered element and its subtree. The edit that created a node changes it in place; any other edit copies it.
  */
 final class ElementNode {
-    static final OrderedMap<String, ElementNode> NO_CHILDREN =
-            OrderedMap.empty(SubPath::compareNames, ElementNode::abbreviate);
+    static final OrderedMap<String, ElementNode> NO_CHILDREN = OrderedMap.empty(SubPath::compareNames);
 
     private final Edit edit;
     Element element;
@@ -26,22 +25,6 @@ final class ElementNode {
         this.edit = edit;
         this.element = element;
         this.children = NO_CHILDREN;
-    }
-
-    /**
-     * Packs the first nine characters of a name into a number, with seven bits for each. A smaller name never gets a
-     * greater number. All characters outside ASCII count as one character that ends the name.
-     */
-    static long abbreviate(String name) {
-        long packed = 0;
-        for (int i = 0; i < Math.min(9, name.length()); i++) {
-            long character = Math.min(0x7f, name.charAt(i));
-            packed |= character << (56 - 7 * i);
-            if (character == 0x7f) {
-                break;
-            }
-        }
-        return packed;
     }
 
     /** Returns this node if the edit owns it, otherwise a copy that the edit owns. */

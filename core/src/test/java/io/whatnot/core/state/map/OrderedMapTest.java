@@ -29,11 +29,8 @@ class OrderedMapTest {
     }
 
     @Test
-    void abbreviatedKeysChangeNoResult(TestInfo test) {
-        Seeds.of(test).run(TestSize.of(20, 100), (seed, steps) -> {
-            int keysWithOneNumber = 1 << Math.floorMod(seed, 7);
-            run(OrderedMap.empty(Integer::compare, key -> key / keysWithOneNumber), seed, steps);
-        });
+    void aComparatorChangesNoResult(TestInfo test) {
+        Seeds.of(test).run(TestSize.of(20, 100), (seed, steps) -> run(OrderedMap.empty(Integer::compare), seed, steps));
     }
 
     /** A version of the map, published, and what it must hold for ever. */
