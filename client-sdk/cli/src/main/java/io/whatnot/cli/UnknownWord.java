@@ -1,10 +1,10 @@
 package io.whatnot.cli;
 
+import io.whatnot.core.input.Typos;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -47,24 +47,9 @@ final class UnknownWord {
         int most = Math.max(1, word.length() / 3); // more is another word, not a mistyped one
         return known.stream()
                 .filter(name -> name.length() > 2 || !name.startsWith("-")) // options of a letter resemble each other
-                .filter(name -> typos(word, name) <= most)
-                .min(Comparator.comparingInt(name -> typos(word, name)))
+                .filter(name -> Typos.between(word, name) <= most)
+                .min(Comparator.comparingInt(name -> Typos.between(word, name)))
                 .map(name -> ". Did you mean " + name + "?")
                 .orElse("");
-    }
-
-    /** How many characters have to be added, left out or replaced to make one word the other (Levenshtein distance). */
-    private static int typos(String from, String to) {
-        int[] before = IntStream.rangeClosed(0, to.length()).toArray();
-        for (int i = 1; i <= from.length(); i++) {
-            int[] now = new int[to.length() + 1];
-            now[0] = i;
-            for (int j = 1; j <= to.length(); j++) {
-                int replaced = before[j - 1] + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
-                now[j] = Math.min(replaced, 1 + Math.min(before[j], now[j - 1]));
-            }
-            before = now;
-        }
-        return before[to.length()];
     }
 }

@@ -1,9 +1,9 @@
 package io.whatnot.node.config;
 
+import io.whatnot.core.input.Typos;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Locale;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds settings by their names, also by misspelled ones. */
@@ -42,25 +42,7 @@ final class SettingNames {
                                         .toList()));
     }
 
-    /** How many letters have to be added, left out, replaced, or swapped with the next one; ignores case. */
     private static int distance(String known, String key) {
-        String a = known.toLowerCase(Locale.ROOT);
-        String b = key.toLowerCase(Locale.ROOT);
-        int[] beforeLast = new int[b.length() + 1];
-        int[] last = IntStream.rangeClosed(0, b.length()).toArray();
-        for (int i = 1; i <= a.length(); i++) {
-            int[] row = new int[b.length() + 1];
-            row[0] = i;
-            for (int j = 1; j <= b.length(); j++) {
-                int replaced = last[j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                row[j] = Math.min(replaced, Math.min(last[j], row[j - 1]) + 1);
-                if (i > 1 && j > 1 && a.charAt(i - 1) == b.charAt(j - 2) && a.charAt(i - 2) == b.charAt(j - 1)) {
-                    row[j] = Math.min(row[j], beforeLast[j - 2] + 1);
-                }
-            }
-            beforeLast = last;
-            last = row;
-        }
-        return last[b.length()];
+        return Typos.withSwaps(known.toLowerCase(Locale.ROOT), key.toLowerCase(Locale.ROOT));
     }
 }
