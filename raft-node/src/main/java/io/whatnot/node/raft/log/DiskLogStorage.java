@@ -150,24 +150,9 @@ final class DiskLogStorage implements SizedLogStorage {
     }
 
     @Override
-    @Deprecated
-    public long getTerm(long index) {
-        LogEntry entry = getEntry(index);
-        return entry == null ? 0 : entry.getId().getTerm();
-    }
-
-    @Override
-    public boolean appendEntry(LogEntry entry) {
-        return appendEntries(List.of(entry)) == 1;
-    }
-
-    @Override
     public int appendEntries(List<LogEntry> entries) {
-        for (LogEntry entry : entries) {
-            if (entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION
-                    && !configurations.test(SizedLogStorage.voters(entry))) {
-                return 0;
-            }
+        if (!SizedLogStorage.acceptsConfigurations(configurations, entries)) {
+            return 0;
         }
         long next = entries.get(0).getId().getIndex();
         if (last >= first && next != last + 1) {

@@ -1,6 +1,5 @@
 package io.whatnot.node.raft.log;
 
-import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import io.whatnot.node.raft.log.RaftMetadata.Voters;
@@ -67,24 +66,9 @@ final class MemoryLogStorage implements SizedLogStorage {
     }
 
     @Override
-    @Deprecated
-    public long getTerm(long index) {
-        LogEntry entry = getEntry(index);
-        return entry == null ? 0 : entry.getId().getTerm();
-    }
-
-    @Override
-    public boolean appendEntry(LogEntry entry) {
-        return appendEntries(List.of(entry)) == 1;
-    }
-
-    @Override
     public int appendEntries(List<LogEntry> entries) {
-        for (LogEntry entry : entries) {
-            if (entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION
-                    && !configurations.test(SizedLogStorage.voters(entry))) {
-                return 0;
-            }
+        if (!SizedLogStorage.acceptsConfigurations(configurations, entries)) {
+            return 0;
         }
         return write(() -> {
             for (LogEntry entry : entries) {

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,18 @@ public interface SizedLogStorage extends LogStorage {
 
     /** About how many bytes the entries take. */
     long bytes();
+
+    @Override
+    @Deprecated
+    default long getTerm(long index) {
+        LogEntry entry = getEntry(index);
+        return entry == null ? 0 : entry.getId().getTerm();
+    }
+
+    @Override
+    default boolean appendEntry(LogEntry entry) {
+        return appendEntries(List.of(entry)) == 1;
+    }
 
     /** The data of the entries after an index, without configurations. The iterator throws if an entry is gone. */
     default Iterator<ByteString> dataAfter(long index) {
@@ -33,6 +46,16 @@ public interface SizedLogStorage extends LogStorage {
     /** About how many bytes an entry takes. */
     static int bytes(LogEntry entry) {
         return ENTRY_BYTES + (entry.getData() == null ? 0 : entry.getData().capacity());
+    }
+
+    /** Passes the configurations among these entries to a listener, in order, until it refuses one. */
+    static boolean acceptsConfigurations(Predicate<Voters> listener, List<LogEntry> entries) {
+        for (LogEntry entry : entries) {
+            if (entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION && !listener.test(voters(entry))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns the configuration that a configuration entry contains. */
