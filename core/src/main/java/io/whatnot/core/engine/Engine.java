@@ -83,11 +83,6 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         public Options withLevelMax(int newest) {
             return new Options(clusterName, endpoint, electionTimeoutMillis, newest, historyEventsMax);
         }
-
-        /** Returns a copy with the given history size. */
-        public Options withHistoryEventsMax(int events) {
-            return new Options(clusterName, endpoint, electionTimeoutMillis, levelMax, events);
-        }
     }
 
     private final Options options;

@@ -1,6 +1,7 @@
 package io.whatnot.core.testing.simulation;
 
 import io.whatnot.core.engine.Engine;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.protocol.CommonCodec;
@@ -247,8 +248,8 @@ public final class SimulatedCluster {
         SimulatedProcess process =
                 new SimulatedProcess(simulation, name, 1 + settings.drift * (2 * chance.nextDouble() - 1));
         Engine engine = new Engine(
-                new Engine.Options(settings.name, endpoint(name), ELECTION_MILLIS)
-                        .withHistoryEventsMax(settings.historyEventsMax),
+                new Engine.Options(
+                        settings.name, endpoint(name), ELECTION_MILLIS, FeatureLevel.NEWEST, settings.historyEventsMax),
                 log.open(name, endpoint(name), process),
                 process,
                 process,
