@@ -157,7 +157,12 @@ public final class ClientManager implements NamespaceManager {
 
     @Override
     public List<NodeStatus> nodes(Duration wait) throws InterruptedException {
-        return new StatusReader(wire, context.scheduler(), wait).read(lock.get(() -> view.endpoints()));
+        return new StatusReader(wire, context.scheduler(), wait).read(endpoints());
+    }
+
+    /** The endpoints of the nodes that the client knows. */
+    List<String> endpoints() {
+        return lock.get(() -> view.endpoints());
     }
 
     @Override
@@ -194,8 +199,7 @@ public final class ClientManager implements NamespaceManager {
                 this::named,
                 new Saving(this, requests, wire),
                 other != null && other.get() instanceof ClientManager manager ? manager.requests : requests,
-                () -> new StatusReader(wire, context.scheduler(), MEMBERS_WAIT)
-                        .members(lock.get(() -> view.endpoints())));
+                () -> new StatusReader(wire, context.scheduler(), MEMBERS_WAIT).members(endpoints()));
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.LoggerFactory;
 
@@ -118,6 +119,16 @@ public final class Simulated {
     public static <R extends Result> CompletableFuture<R> read(
             NamespaceManager client, Query query, Consistency consistency, Class<R> type) {
         return manager(client).requests().forUser(manager(client).requests().read(query, consistency, type));
+    }
+
+    /** Treats the client's only endpoint as the elastic node in its process. */
+    public static void followOwnInstance(NamespaceManager client, Supplier<String> waitsFor) {
+        manager(client).followOwnInstance(waitsFor);
+    }
+
+    /** The endpoints that the client knows. */
+    public static List<String> endpoints(NamespaceManager client) {
+        return manager(client).endpoints();
     }
 
     /** Closes it without waiting, so that the clock may be moved meanwhile. */

@@ -47,8 +47,7 @@ public final class GrpcWire implements Wire {
         this(tokens, endpoint -> NodeChannel.unchecked(() -> connect.apply(endpoint), System::nanoTime), callingLoop);
     }
 
-    private GrpcWire(
-            @Nullable Tokens tokens, Function<String, NodeChannel> open, Supplier<@Nullable Executor> callingLoop) {
+    GrpcWire(@Nullable Tokens tokens, Function<String, NodeChannel> open, Supplier<@Nullable Executor> callingLoop) {
         this.open = open;
         this.callingLoop = callingLoop;
         this.tokens = tokens;
@@ -133,11 +132,23 @@ public final class GrpcWire implements Wire {
     }
 
     private NodeChannel channel(String endpoint) {
+        if (!channels.containsKey(endpoint)) {
+            closeAbandoned();
+        }
         NodeChannel channel = channels.computeIfAbsent(endpoint, open);
         if (closed) {
             channel.close();
         }
         return channel;
+    }
+
+    /** Otherwise the channels to former nodes pile up when addresses change, and keep trying to connect. */
+    private void closeAbandoned() {
+        channels.forEach((endpoint, channel) -> {
+            if (channel.isAbandoned() && channels.remove(endpoint, channel)) {
+                channel.close();
+            }
+        });
     }
 
     /** Lets the bearer, if any, decide whether a new token may help after a stream has ended. */

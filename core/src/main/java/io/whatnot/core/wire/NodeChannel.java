@@ -35,6 +35,9 @@ public final class NodeChannel extends Channel implements AutoCloseable {
 
     static final long ATTEMPT_MILLIS_MAX = 4_000;
 
+    /** A channel without a connection is abandoned when it has had no new call for this time. */
+    static final long ABANDONED_MILLIS = 60_000;
+
     /**
      * @param attemptMillis how long the connection is kept while it has not been established
      * @param refused whether the other side has refused a call. It may be a stranger at the node's former address
@@ -56,11 +59,13 @@ public final class NodeChannel extends Channel implements AutoCloseable {
 
     private Connection current;
     private boolean closed;
+    private volatile long usedNanos;
 
     private NodeChannel(Supplier<ManagedChannel> connect, LongSupplier nanoTime, @Nullable Checking checking) {
         this.connect = connect;
         this.nanoTime = nanoTime;
         this.checking = checking;
+        this.usedNanos = nanoTime.getAsLong();
         this.current = connection(open(), ATTEMPT_MILLIS_MIN);
     }
 
@@ -85,6 +90,7 @@ public final class NodeChannel extends Channel implements AutoCloseable {
      */
     @Override
     public <Q, P> ClientCall<Q, P> newCall(MethodDescriptor<Q, P> method, CallOptions options) {
+        usedNanos = nanoTime.getAsLong();
         Connection last = current();
         if (last.refused.get() || last.channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             if (ageMillis(last) >= ATTEMPT_MILLIS_MIN) {
@@ -157,6 +163,16 @@ public final class NodeChannel extends Channel implements AutoCloseable {
         if (check != null && !isIdle()) {
             check.suspect();
         }
+    }
+
+    /** Whether the channel has no connection, and nobody has asked for one lately: its node may have left for ever. */
+    synchronized boolean isAbandoned() {
+        return TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - usedNanos) >= ABANDONED_MILLIS
+                && opened.stream().allMatch(channel -> switch (channel.getState(false)) {
+                    case IDLE, TRANSIENT_FAILURE -> true;
+                    case CONNECTING, READY -> false;
+                    case SHUTDOWN -> channel.isTerminated();
+                });
     }
 
     /** Closes all connections, which ends their calls. Later calls fail. */

@@ -60,6 +60,20 @@ class NodeChannelTest {
     }
 
     @Test
+    void aWireClosesItsChannelsToNodesThatAreGone() {
+        GrpcWire wire = new GrpcWire(null, endpoint -> unchecked(), () -> null);
+        List.of("alive:1", "gone:1", "retried:1").forEach(wire::status);
+        opened.get(1).state = ConnectivityState.TRANSIENT_FAILURE;
+        time.pass(NodeChannel.ABANDONED_MILLIS);
+        wire.status("retried:1");
+        opened.get(2).state = ConnectivityState.TRANSIENT_FAILURE;
+
+        wire.status("new:1");
+
+        assertThat(opened).extracting(FakeChannel::isShutdown).containsExactly(false, true, false, false);
+    }
+
+    @Test
     void aConnectionThatIsSilentWhileANewOneAnswersIsReplacedAfterASecond() {
         NodeChannel channel = checked();
         send(channel);

@@ -253,28 +253,57 @@ public final class ClusterView {
 
     // ---- choosing a node
 
+    /** Whether this is the elastic node in this process. */
+    boolean isOwnInstance(String endpoint) {
+        return endpoint.equals(ownInstance);
+    }
+
+    /** Whether the node is the own instance, and has no data: it only shows the way to the members. */
+    private boolean onlyShowsTheWay(KnownNode node) {
+        return isOwnInstance(node.endpoint) && !node.isMember() && nodes.size() > 1;
+    }
+
     /** Nodes that have not left, and neither failed nor lagged lately. */
     public List<String> good() {
         return nodes.values().stream()
                 .filter(node -> !node.hasLeft() && !isAvoided(node.endpoint) && !isLagging(node.endpoint))
+                .filter(node -> !onlyShowsTheWay(node))
                 .map(node -> node.endpoint)
                 .toList();
     }
 
-    /** Returns the endpoint for commands: the leader if it is known, otherwise {@link #next}. */
+    /** Returns the endpoint for commands: the leader if it is known, otherwise the own instance or {@link #next}. */
     String forCommands() {
-        return leader != null && !isAvoided(leader) ? leader : next();
+        if (leader != null && !isAvoided(leader)) {
+            return leader;
+        }
+        return ownInstance != null && !wasLastToFail(ownInstance) ? ownInstance : next();
     }
 
-    /** Returns the best node to try. No node that failed is tried again before all others were. */
+    private boolean wasLastToFail(String endpoint) {
+        return failures > 0 && node(endpoint).failure == failures;
+    }
+
+    /**
+     * Returns the best node to try. No node that failed is tried again before all others were.
+     *
+     * <p>When members come and go, all that the client knows may be gone, and each can cost seconds. So the client asks
+     * its own instance after each failure of another node. After two failures, it prefers a configured endpoint that is
+     * no member's, such as a name of all instances.
+     */
     public String next() {
+        long unanswered = failures - Math.max(0, failuresAtAnswer);
+        if (ownInstance != null && unanswered > 0 && !wasLastToFail(ownInstance)) {
+            return ownInstance;
+        }
         long now = context.nanoTime();
         List<KnownNode> inTurn = new ArrayList<>(nodes.values());
         Collections.rotate(inTurn, -Math.floorMod(turn, inTurn.size()));
         Comparator<KnownNode> best = Comparator.<KnownNode>comparingLong(
                         node -> hasJustFailed(node) || node.avoidedForNanos(now) > 0 ? node.failure : 0)
-                .thenComparing(node -> node.hasLeft() || node.otherClusterId != 0)
-                .thenComparing(node -> node.isLagging(now));
+                .thenComparing(node -> node.hasLeft() || node.otherClusterId != 0 || onlyShowsTheWay(node))
+                .thenComparing(node -> node.isLagging(now))
+                .thenComparing(node -> !(isOwnInstance(node.endpoint) || (unanswered > 1 && node.isAlias())));
         return Collections.min(inTurn, best).endpoint;
     }
 }

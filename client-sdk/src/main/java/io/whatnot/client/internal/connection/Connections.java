@@ -262,7 +262,10 @@ final class Connections {
         lastFailure = "";
     }
 
-    /** Records a refusal that is retried. Leaves a node that keeps reporting that it can't reach a leader. */
+    /**
+     * Records a refusal that is retried. Leaves a node that keeps reporting that it can't reach a leader, unless it is
+     * the own instance: that searches on the same network, and knows more instances than the client.
+     */
     void refused(Refused refused) {
         lastFailure = refused.message();
         if (refused.code() != ErrorCode.UNAVAILABLE) {
@@ -270,18 +273,26 @@ final class Connections {
         }
         if (leaderlessSinceNanos.isEmpty()) {
             leaderlessSinceNanos = OptionalLong.of(context.nanoTime());
-        } else if (context.nanoTime() - leaderlessSinceNanos.getAsLong() > LEADERLESS_NANOS) {
+        } else if (context.nanoTime() - leaderlessSinceNanos.getAsLong() > LEADERLESS_NANOS && !isAtOwnInstance()) {
             leaderlessSinceNanos = OptionalLong.empty();
             leave(refused.message());
         }
     }
 
+    private boolean isAtOwnInstance() {
+        return current != null && view.isOwnInstance(current.endpoint);
+    }
+
     // ---- leaving
 
-    /** Leaves the connected node for another. */
+    /** Leaves the connected node for another. Connects to the own instance again, unless the leader is known. */
     void leave(String why) {
         if (current != null) {
+            String endpoint = current.endpoint;
             lose(current, why, null);
+            if (view.isOwnInstance(endpoint)) {
+                view.answered(endpoint);
+            }
         }
     }
 

@@ -58,6 +58,11 @@ final class KnownNode {
         return membership == Membership.MEMBER;
     }
 
+    /** Whether the user gave this endpoint, and no list of members has named it. */
+    boolean isAlias() {
+        return configured && membership == Membership.UNLISTED;
+    }
+
     boolean hasLeft() {
         return membership == Membership.LEFT;
     }

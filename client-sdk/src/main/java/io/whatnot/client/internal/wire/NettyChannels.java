@@ -15,6 +15,10 @@ import io.whatnot.core.wire.TlsFiles;
 import io.whatnot.core.wire.Tokens;
 import io.whatnot.core.wire.Wire;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -22,10 +26,20 @@ import org.jspecify.annotations.Nullable;
 /** The channels of one client to the nodes. */
 public final class NettyChannels implements AutoCloseable {
     private static final int FRAME_BYTES_MAX = 16 << 20;
+    private static final int OPENED_MAX = 1_000;
+
+    /**
+     * gRPC tries the addresses of a name in their order. If the first is that of a deleted instance, which answers
+     * nothing, each further channel would wait there too. So all but the first channel to a name shuffle them.
+     */
+    private static final Map<String, ?> SHUFFLED =
+            Map.of("loadBalancingConfig", List.of(Map.of("pick_first", Map.of("shuffleAddressList", true))));
 
     private final @Nullable TlsFiles files;
     private final ChannelCredentials credentials;
     private final EventLoopGroup loops;
+    /** The endpoints that have had a channel lately. */
+    private final Set<String> opened = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates an instance without opening a channel.
@@ -58,7 +72,11 @@ public final class NettyChannels implements AutoCloseable {
      * @throws IllegalArgumentException if the endpoint is invalid
      */
     private ManagedChannel open(String endpoint) {
+        if (opened.size() >= OPENED_MAX) {
+            opened.clear();
+        }
         return NettyChannelBuilder.forTarget(Endpoints.target(endpoint), credentials)
+                .defaultServiceConfig(opened.add(endpoint) ? null : SHUFFLED)
                 .eventLoopGroup(loops)
                 .channelType(NioSocketChannel.class)
                 .maxInboundMessageSize(FRAME_BYTES_MAX)
