@@ -202,7 +202,7 @@ public final class WhatnotNode implements AutoCloseable {
     }
 
     private static void warnOfStrangers(NodeConfig config) {
-        boolean isSafe = config.tls() != null && config.access() != null;
+        boolean isSafe = config.secret() != null || (config.tls() != null && config.access() != null);
         if (!isSafe && !(Endpoints.isLoopback(config.listenClient()) && Endpoints.isLoopback(config.listenRaft()))) {
             LOG.warn(
                     "this node has {}: everybody who can connect to {} or {} can {}. See docs/security.md",
@@ -253,6 +253,9 @@ public final class WhatnotNode implements AutoCloseable {
 
     /** How the connections of a node with that configuration are secured. */
     static NodeTransport transport(NodeConfig config, @Nullable TlsFiles files) throws IOException {
+        if (config.secret() != null) {
+            return NodeTransport.of(config.secret());
+        }
         NodeConfig.Tls tls = config.tls();
         return tls == null || files == null
                 ? NodeTransport.PLAIN_TEXT
@@ -316,7 +319,7 @@ public final class WhatnotNode implements AutoCloseable {
                 .setTerm(log.term())
                 .putAllCounters(log.counters())
                 .setLog(config.logOnDisk() ? "rocksdb" : "memory")
-                .setCertificateExpiresMillis(tlsFiles == null ? 0 : tlsFiles.expiresMillis())
+                .setCertificateExpiresMillis(certificateExpiresMillis())
                 .setVersion(Versions.OWN);
         if (!status.getLeader().getEndpoint().isEmpty()) {
             status.setLeaderSinceMillis(log.leaderSinceMillis());
@@ -329,6 +332,13 @@ public final class WhatnotNode implements AutoCloseable {
                     .setRole(member.role()));
         }
         return status.build();
+    }
+
+    private long certificateExpiresMillis() {
+        if (config.secret() != null) {
+            return config.secret().expiresMillis();
+        }
+        return tlsFiles == null ? 0 : tlsFiles.expiresMillis();
     }
 
     /** Operators restart the next node when this one is a follower. So a node that still applies its log has another role. */

@@ -5,6 +5,7 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Tls;
 import io.whatnot.core.input.Secrets;
+import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.ThisProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -74,8 +75,9 @@ final class Connection {
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
             defaultValue = "${env:WHATNOT_CLIENT_CA}",
-            description = "Use TLS, and accept nodes with a certificate of an authority in this PEM file; default:"
-                    + " $WHATNOT_CLIENT_CA.")
+            description =
+                    "Use TLS, and accept nodes with a certificate of an authority in this PEM file; default:"
+                            + " $WHATNOT_CLIENT_CA. Without it, the command uses the secret in $WHATNOT_SECRET, if that is set.")
     private @Nullable Path tlsAuthorities;
 
     @Option(
@@ -203,20 +205,31 @@ final class Connection {
         NamespaceManager.Builder builder = NamespaceManager.builder()
                 .name("whatnot-cli-" + ThisProcess.name())
                 .requestTimeout(Collections.max(List.of(timeout(), atLeast)));
-        if (tlsAuthorities == null) {
-            if (tlsCertificate != null || tlsKey != null) {
-                throw new IllegalArgumentException(
-                        "--tls-cert and --tls-key need --tls-ca: also give the file with the authorities");
-            }
+        Tls tls = tls();
+        if (tls == null) {
             if (user != null || tokenFile != null) {
                 throw new IllegalArgumentException(
                         "--user and --token-file need --tls-ca: passwords and tokens are sent only over TLS");
             }
             return builder;
         }
-        builder.tls(new Tls(tlsAuthorities, tlsCertificate, tlsKey));
+        builder.tls(tls);
         Credentials credentials = credentials();
         return credentials == null ? builder : builder.credentials(credentials);
+    }
+
+    /** The options for TLS, else the secret in the environment; null for plain text. */
+    @Nullable
+    Tls tls() {
+        if (tlsAuthorities != null) {
+            return new Tls(tlsAuthorities, tlsCertificate, tlsKey);
+        }
+        if (tlsCertificate != null || tlsKey != null) {
+            throw new IllegalArgumentException(
+                    "--tls-cert and --tls-key need --tls-ca: also give the file with the authorities");
+        }
+        String secret = System.getenv(ClusterSecret.VARIABLE);
+        return secret == null ? null : Tls.secret(secret);
     }
 
     private @Nullable Credentials credentials() {

@@ -70,6 +70,7 @@ public final class Whatnot {
             MemberCommands.class,
             BenchCommand.class,
             CertsCommand.class,
+            SecretCommand.class,
             CompletionCommand.class,
             ShellCommand.class);
 

@@ -36,6 +36,7 @@ final class SmallCluster implements AutoCloseable {
                             null,
                             members,
                             tls,
+                            null,
                             access,
                             10_000,
                             false,

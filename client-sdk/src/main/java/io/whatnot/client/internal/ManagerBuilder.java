@@ -29,10 +29,8 @@ import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.Leftovers;
 import io.whatnot.core.wire.ThisProcess;
-import io.whatnot.core.wire.TlsFiles;
 import io.whatnot.core.wire.Tokens;
 import io.whatnot.core.wire.Wire;
-import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -235,7 +233,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     }
 
     private ClientManager connect(ClientOptions options, Consumer<String> onNamespace, Runnable release) {
-        NettyChannels channels = new NettyChannels(tlsFiles());
+        NettyChannels channels = new NettyChannels(checkedTls(), cluster);
         return build(options, channels.wire(tokens()), onNamespace, () -> {
             channels.close();
             release.run();
@@ -323,16 +321,12 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
                 : null;
     }
 
-    private @Nullable TlsFiles tlsFiles() {
+    private @Nullable Tls checkedTls() {
         if (credentials != null && tls == null) {
             throw new IllegalArgumentException(
                     "passwords and tokens are sent only over TLS: also call tls(...), or remove credentials(...)");
         }
-        try {
-            return tls == null ? null : new TlsFiles(tls.certificate(), tls.key(), tls.authorities());
-        } catch (IOException e) {
-            throw new IllegalArgumentException("TLS can't be used: " + e.getMessage(), e);
-        }
+        return tls;
     }
 
     @Override

@@ -44,7 +44,7 @@ public record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
                 + " -pubout, and openssl x509 -in " + certificate + " -noout -pubkey");
     }
 
-    private boolean fits(X509Certificate certificate) throws GeneralSecurityException {
+    boolean fits(X509Certificate certificate) throws GeneralSecurityException {
         Signature signature = Signature.getInstance(
                 switch (key.getAlgorithm()) {
                     case "RSA" -> "SHA256withRSA";

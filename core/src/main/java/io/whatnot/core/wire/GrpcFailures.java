@@ -13,7 +13,7 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Translates gRPC failures into messages for users of a client, who may not know gRPC. */
-final class GrpcFailures {
+public final class GrpcFailures {
     /** Matches gRPC's own descriptions of a broken connection. Other descriptions come from the remote node. */
     private static final Pattern BROKEN = Pattern.compile(
             "io exception|http/?2|goaway|rst_stream|channel|network closed|end of stream|keepalive",
@@ -28,9 +28,13 @@ final class GrpcFailures {
     /** Matches the peer's TLS alert about a certificate, in the formats of the JDK and OpenSSL. */
     private static final Pattern ALERT = Pattern.compile("fatal alert: \\w+|ALERT_\\w+");
 
+    private static final String SAME_SECRET =
+            ". If the cluster has a secret, give all instances and clients the same " + ClusterSecret.VARIABLE;
+
     private GrpcFailures() {}
 
-    static StreamFailure of(Throwable error) {
+    /** The kind and the message of the failure of a call. */
+    public static StreamFailure of(Throwable error) {
         Status status = Status.fromThrowable(error);
         return new StreamFailure(kind(status.getCode()), message(status));
     }
@@ -93,17 +97,17 @@ final class GrpcFailures {
         if (cause instanceof SSLException && alert.find()) {
             return "it refused the TLS connection ("
                     + alert.group().toLowerCase(Locale.ROOT).replace('_', ' ')
-                    + "): show a certificate of an authority that the nodes accept";
+                    + "): show a certificate of an authority that the nodes accept" + SAME_SECRET;
         }
         String text = String.valueOf(cause.getMessage());
         // Match Netty's exceptions by name, because this module does not depend on Netty.
         return switch (cause.getClass().getSimpleName()) {
-            case "NotSslRecordException" -> "this port does not use TLS: connect without it";
+            case "NotSslRecordException" -> "this port does not use TLS: connect without it" + SAME_SECRET;
             case "HeaderListSizeException" ->
                 "the token is too large for this node (" + text + "): upgrade the node, or use a smaller token";
             case "Http2Exception" ->
                 TLS_ALERT.matcher(text).find()
-                        ? "this port uses TLS: connect with it"
+                        ? "this port uses TLS: connect with it" + SAME_SECRET
                         : "what listens on this port is not a Whatnot node";
             default -> null;
         };

@@ -4,6 +4,8 @@ package io.whatnot.core.wire;
 public enum Origin {
     /** From this process, or by loopback from this machine. */
     HERE,
+    /** From a holder of the cluster's {@link ClusterSecret}, at any address. */
+    SECRET,
     /** From an address that the configuration lists for a node. */
     NODE,
     /** From any other address, or from an unknown address. */

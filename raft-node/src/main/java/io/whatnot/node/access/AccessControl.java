@@ -54,7 +54,7 @@ public final class AccessControl implements AutoCloseable {
                 engine.controlAccess(
                         RememberedUsers.in(config.data(), access.administrators(), access.passwordFile(), users));
             }
-            gatekeeper = new Gatekeeper(engine, access != null, tokens(access), trail, logins);
+            gatekeeper = new Gatekeeper(engine, access != null, config.secret() != null, tokens(access), trail, logins);
         } catch (IOException | RuntimeException e) {
             files.shutdownNow();
             users.shutdownNow();

@@ -1,5 +1,6 @@
 package io.whatnot.node.access;
 
+import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.Origin;
 import io.whatnot.core.wire.Peer;
 import io.whatnot.core.wire.TlsFiles;
@@ -39,7 +40,8 @@ public final class Authenticator {
      */
     public Peer identify(@Nullable InetAddress address, @Nullable SSLSession session, @Nullable String authorization)
             throws TokenException {
-        Origin origin = nodes.originOf(address);
+        X509Certificate certificate = certificate(session);
+        Origin origin = certificate != null && gatekeeper.hasSecret() ? Origin.SECRET : nodes.originOf(address);
         if (authorization != null && gatekeeper.isOn()) {
             if (!authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
                 throw gatekeeper.unknown();
@@ -56,9 +58,11 @@ public final class Authenticator {
                     System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(identity.validMillis()),
                     identity.passwordSince());
         }
-        X509Certificate certificate = certificate(session);
         if (certificate == null) {
             return Peer.at(origin);
+        }
+        if (origin == Origin.SECRET) {
+            return new Peer(origin, gatekeeper.isOn() ? ClusterSecret.USER : "", true, Peer.FOR_GOOD, 0);
         }
         boolean isNode = TlsFiles.isNode(certificate, cluster);
         return new Peer(origin, isNode ? "" : commonName(certificate), isNode, Peer.FOR_GOOD, 0);

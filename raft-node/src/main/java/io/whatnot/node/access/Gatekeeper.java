@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class Gatekeeper {
     private final Engine engine;
     private final boolean isRequired;
+    private final boolean hasSecret;
     private final @Nullable JsonWebTokens jsonWebTokens;
     private final @Nullable AuditTrail audit;
     private final Passwords passwords;
@@ -25,6 +26,7 @@ public final class Gatekeeper {
 
     /**
      * @param isRequired whether this node's settings ask for access control
+     * @param hasSecret whether this node accepts only the certificates of a secret
      * @param jsonWebTokens verifies tokens of an external issuer; null if there is none
      * @param audit records logins and refused calls; may be null
      * @param logins runs the password checks, one at a time
@@ -32,11 +34,13 @@ public final class Gatekeeper {
     public Gatekeeper(
             Engine engine,
             boolean isRequired,
+            boolean hasSecret,
             @Nullable JsonWebTokens jsonWebTokens,
             @Nullable AuditTrail audit,
             Executor logins) {
         this.engine = engine;
         this.isRequired = isRequired;
+        this.hasSecret = hasSecret;
         this.jsonWebTokens = jsonWebTokens;
         this.audit = audit;
         this.passwords = new Passwords(() -> engine.lastKnownState().access(), logins, System::nanoTime, clock);
@@ -45,6 +49,11 @@ public final class Gatekeeper {
     /** Whether callers must authenticate: true if this node's settings or the cluster enable access control. */
     public boolean isOn() {
         return isRequired || engine.lastKnownState().access().isOn();
+    }
+
+    /** Whether each caller with a certificate has the cluster's secret. */
+    boolean hasSecret() {
+        return hasSecret;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.whatnot.node.config;
 
 import io.whatnot.core.engine.HeapBudget;
+import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.node.config.NodeConfig.Member;
 import io.whatnot.node.config.SettingValues.Raw;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigReader {
     private static final Set<Setting> EMPTY_IS_WRONG = EnumSet.of(Setting.CLUSTER, Setting.NODE, Setting.DATA);
 
+    /** The key of the secret. Only a node in an application has it: a flag would show it to every user of the machine. */
+    private static final String SECRET = "tls.secret";
+
     private final Problems problems = new Problems();
     private final SettingValues values = new SettingValues(problems);
     private final List<YamlSettings.NodeEntry> nodeEntries = new ArrayList<>();
@@ -28,6 +32,9 @@ public final class ConfigReader {
     private final Function<NamedFiles, List<String>> checkFiles;
 
     private boolean fresh;
+    private boolean isElastic;
+    /** Not among the {@link #values}, which errors quote. */
+    private @Nullable String secretText;
 
     private ConfigReader(String howToSet, Function<NamedFiles, List<String>> checkFiles) {
         this.checkFiles = checkFiles;
@@ -69,9 +76,26 @@ public final class ConfigReader {
      * @throws ConfigException if the configuration is invalid; lists all problems
      */
     public static NodeConfig read(Map<String, String> settings) throws ConfigException {
-        ConfigReader reader = new ConfigReader("Call set(\"%s\", ...)", files -> List.of());
-        settings.forEach((key, value) -> reader.set(key, value, "setting " + key));
+        return ofApplication(settings).checked();
+    }
+
+    /** The same for an elastic instance, whose errors show other ways out. */
+    public static NodeConfig readElastic(Map<String, String> settings) throws ConfigException {
+        ConfigReader reader = ofApplication(settings);
+        reader.isElastic = true;
         return reader.checked();
+    }
+
+    private static ConfigReader ofApplication(Map<String, String> settings) {
+        ConfigReader reader = new ConfigReader("Call set(\"%s\", ...)", files -> List.of());
+        settings.forEach((key, value) -> {
+            if (key.equals(SECRET)) {
+                reader.secretText = value;
+            } else {
+                reader.set(key, value, "setting " + key);
+            }
+        });
+        return reader;
     }
 
     private NodeConfig checked() throws ConfigException {
@@ -218,8 +242,9 @@ public final class ConfigReader {
         Path data = values.path(Setting.DATA);
         SecuritySettings security = new SecuritySettings(values, problems);
         NodeConfig.Tls tls = security.tls();
-        NodeConfig.Access access = security.access(tls != null);
-        if (tls == null || access == null) {
+        ClusterSecret secret = secretText == null ? null : security.secret(secretText, cluster, tls != null);
+        NodeConfig.Access access = security.access(tls != null, secretText != null);
+        if (secretText == null && (tls == null || access == null)) {
             checkLoopback(client, raft, http);
         }
         OptionalLong connectionsMax = values.number(Setting.CONNECTIONS_MAX);
@@ -277,6 +302,7 @@ public final class ConfigReader {
                 http.text().isEmpty() ? null : http.text(),
                 nodes,
                 tls,
+                secret,
                 access,
                 (int) connectionsMax.orElseThrow(),
                 queueLog,
@@ -397,6 +423,14 @@ public final class ConfigReader {
         for (Raw raw : endpoints) {
             String endpoint = raw.text();
             if (!insecure && !endpoint.isEmpty() && Endpoints.isOne(endpoint) && !Endpoints.isLoopback(endpoint)) {
+                if (isElastic) {
+                    problems.add("other machines can connect to " + endpoint + ", but this instance has no secret."
+                            + " Run \"whatnot secret " + values.text(Setting.CLUSTER) + "\" once, and put its output"
+                            + " into the variable WHATNOT_SECRET of all instances. If your network is closed to"
+                            + " strangers, you can instead set WHATNOT_INSECURE=true, or call"
+                            + " withNodeSetting(\"insecure\", \"true\") on the builder");
+                    return;
+                }
                 problems.add(raw.origin() + ": other machines can connect to " + endpoint
                         + ", but the node does not have both TLS and access control. Set tls.certificate and"
                         + " access.administrators (docs/security.md), or use 127.0.0.1 or [::1], or set insecure to true if"

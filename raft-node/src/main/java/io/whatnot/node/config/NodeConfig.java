@@ -1,5 +1,6 @@
 package io.whatnot.node.config;
 
+import io.whatnot.core.wire.ClusterSecret;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param listenRaft where it listens for other nodes
  * @param listenHttp where it serves health, metrics and the console; null: nowhere
  * @param nodes the founding nodes
- * @param tls the TLS settings; null disables TLS
+ * @param tls the files for TLS; null if there are none
+ * @param secret the secret for TLS, instead of files; null if there is none
  * @param access the access control settings; null allows every client everything
  * @param connectionsMax the maximum number of client connections
  * @param queueLog whether every step of every queue is written to the log
@@ -39,6 +41,7 @@ public record NodeConfig(
         @Nullable String listenHttp,
         List<Member> nodes,
         @Nullable Tls tls,
+        @Nullable ClusterSecret secret,
         @Nullable Access access,
         int connectionsMax,
         boolean queueLog,

@@ -1,8 +1,10 @@
 package io.whatnot.node.config;
 
+import io.whatnot.core.wire.ClusterSecret;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that the settings for TLS and access control fit together. It does not open their files. */
@@ -48,7 +50,21 @@ final class SecuritySettings {
                 certificate, key, authorities, values.text(Setting.TLS_CLIENTS).equals("required"));
     }
 
-    NodeConfig.@Nullable Access access(boolean hasTls) {
+    /** The secret in that text; null if it is wrong. */
+    @Nullable
+    ClusterSecret secret(String text, String cluster, boolean hasFiles) {
+        if (hasFiles) {
+            problems.add("both the secret (" + ClusterSecret.VARIABLE + ") and tls.certificate are set; remove one");
+        }
+        try {
+            return ClusterSecret.parse(text).requireCluster(cluster);
+        } catch (IllegalArgumentException e) {
+            problems.add(String.valueOf(e.getMessage()));
+            return null;
+        }
+    }
+
+    NodeConfig.@Nullable Access access(boolean hasTls, boolean hasSecret) {
         List<String> administrators = Arrays.stream(
                         values.text(Setting.ADMINISTRATORS).split(",", -1))
                 .map(String::strip)
@@ -72,7 +88,11 @@ final class SecuritySettings {
                         + " characters; a name has at most " + USER_NAME_MAX);
             }
         }
-        if (!hasTls) {
+        if (hasSecret) {
+            administrators = Stream.concat(administrators.stream(), Stream.of(ClusterSecret.USER))
+                    .distinct()
+                    .toList();
+        } else if (!hasTls) {
             problems.add(values.origin(Setting.ADMINISTRATORS)
                     + ": access.administrators is set, but tls.certificate is not: without TLS, others could"
                     + " read passwords and"

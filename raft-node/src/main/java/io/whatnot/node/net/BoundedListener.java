@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +40,7 @@ public final class BoundedListener implements AutoCloseable {
     private final int connectionsMax;
     private final int connectionsMaxOfAddress;
     private final Runnable refused;
+    private volatile @Nullable FailedHandshakes handshakes;
     private final AtomicInteger connections = new AtomicInteger();
     private final Map<SocketAddress, Channel> channels = new ConcurrentHashMap<>();
     /** The number of connections from each address. */
@@ -84,6 +86,7 @@ public final class BoundedListener implements AutoCloseable {
 
     /** Makes a gRPC server use this listener and ping idle connections. */
     public NettyServerBuilder listen(NettyServerBuilder server) {
+        handshakes = new FailedHandshakes(whose);
         return server.channelFactory(serverChannels)
                 .bossEventLoopGroup(acceptors)
                 .workerEventLoopGroup(workers)
@@ -162,6 +165,10 @@ public final class BoundedListener implements AutoCloseable {
             public void channelRead(ChannelHandlerContext context, Object accepted) {
                 Channel channel = (Channel) accepted;
                 if (admits(channel)) {
+                    FailedHandshakes ofGrpc = handshakes;
+                    if (ofGrpc != null) {
+                        ofGrpc.watch(channel);
+                    }
                     context.fireChannelRead(channel);
                 } else {
                     channel.unsafe().closeForcibly();

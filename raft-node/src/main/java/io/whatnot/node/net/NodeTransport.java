@@ -4,6 +4,7 @@ import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerCredentials;
+import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.TlsFiles;
 import java.io.IOException;
 
@@ -20,6 +21,11 @@ public record NodeTransport(ServerCredentials forClients, ServerCredentials forN
             InsecureServerCredentials.create(),
             InsecureServerCredentials.create(),
             InsecureChannelCredentials.create());
+
+    /** Creates a TLS transport that accepts only nodes and clients with the secret. */
+    public static NodeTransport of(ClusterSecret secret) {
+        return new NodeTransport(secret.forPeers(), secret.forPeers(), secret.toNodes());
+    }
 
     /**
      * Creates a TLS transport. Nodes authenticate each other with the cluster's node certificates.

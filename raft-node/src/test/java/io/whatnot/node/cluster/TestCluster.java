@@ -6,6 +6,7 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.state.ImageWriter;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.node.WhatnotNode;
 import io.whatnot.node.config.NodeConfig;
 import java.io.ByteArrayOutputStream;
@@ -45,6 +46,7 @@ final class TestCluster implements AutoCloseable {
     private int electionMillis = 500;
     private UnaryOperator<String> listening = UnaryOperator.identity();
     private NodeConfig.@Nullable Tls tls;
+    private @Nullable ClusterSecret secret;
     /** Where each node serves HTTP, or null. */
     private List<@Nullable String> http;
 
@@ -158,6 +160,7 @@ final class TestCluster implements AutoCloseable {
                 http.get(node),
                 known(node),
                 tls,
+                secret,
                 access,
                 10_000,
                 false,
@@ -192,6 +195,11 @@ final class TestCluster implements AutoCloseable {
     /** How the connections of nodes are encrypted that are started from now on; null: not at all. */
     void tls(NodeConfig.@Nullable Tls tls) {
         this.tls = tls;
+    }
+
+    /** The secret of the nodes that are started from now on. */
+    void secret(@Nullable ClusterSecret secret) {
+        this.secret = secret;
     }
 
     /** Who may do what at nodes that are started from now on; null: everybody everything. */

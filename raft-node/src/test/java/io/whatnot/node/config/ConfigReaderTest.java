@@ -88,6 +88,7 @@ final class ConfigReaderTest {
                                 new NodeConfig.Member("n2", "127.0.0.1:7410", "127.0.0.1:7411")),
                         null,
                         null,
+                        null,
                         10_000,
                         false,
                         1_000,

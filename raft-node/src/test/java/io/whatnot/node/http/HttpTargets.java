@@ -39,7 +39,7 @@ public final class HttpTargets {
                 Runnable::run,
                 nowhere);
         engine.start();
-        Gatekeeper gatekeeper = new Gatekeeper(engine, false, null, null, Runnable::run);
+        Gatekeeper gatekeeper = new Gatekeeper(engine, false, false, null, null, Runnable::run);
         NodeHosts hosts = new NodeHosts(() -> List.of("127.0.0.1:7400"), Runnable::run);
         Routes routes = new Routes(
                 new Authenticator("fuzz", hosts, gatekeeper),

@@ -91,7 +91,7 @@ final class ClientServerTest {
                 engine,
                 "test",
                 new NodeHosts(List::of, threads),
-                new Gatekeeper(engine, false, null, null, threads),
+                new Gatekeeper(engine, false, false, null, null, threads),
                 () -> engine.status().build());
         engine.start();
     }

@@ -7,6 +7,8 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.internal.ThreadExecutorMap;
+import io.whatnot.client.Tls;
+import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.core.wire.Leftovers;
@@ -44,13 +46,23 @@ public final class NettyChannels implements AutoCloseable {
     /**
      * Creates an instance without opening a channel.
      *
-     * @param files for TLS, closed with the channels; null for plain text
-     * @throws IllegalArgumentException if the files can't be read any more
+     * @param tls null for plain text
+     * @param cluster the name that the cluster must have; empty for any
+     * @throws IllegalArgumentException if the files can't be read, or the secret is for another cluster
      */
-    public NettyChannels(@Nullable TlsFiles files) {
-        this.files = files;
+    public NettyChannels(@Nullable Tls tls, String cluster) {
         try {
-            this.credentials = files == null ? InsecureChannelCredentials.create() : files.toHosts();
+            if (tls == null) {
+                this.files = null;
+                this.credentials = InsecureChannelCredentials.create();
+            } else if (tls.secret() != null) {
+                ClusterSecret secret = ClusterSecret.parse(tls.secret());
+                this.files = null;
+                this.credentials = (cluster.isEmpty() ? secret : secret.requireCluster(cluster)).toNodes();
+            } else {
+                this.files = new TlsFiles(tls.certificate(), tls.key(), tls.authorities());
+                this.credentials = files.toHosts();
+            }
         } catch (IOException e) {
             throw new IllegalArgumentException("TLS can't be used: " + e.getMessage(), e);
         }

@@ -120,6 +120,8 @@ public final class RequestHandler {
                     Answer.refusedBeforeTheLog(
                             ErrorCode.PERMISSION_DENIED,
                             "administration commands are accepted only from the machine of a node, by loopback: run them there"));
+        } else if (peer.origin() == Origin.SECRET && SecretUser.isEndangeredBy(command)) {
+            sink.answer(Answer.refusedBeforeTheLog(ErrorCode.INVALID_ARGUMENT, SecretUser.REFUSAL));
         } else if (ticker.term() != 0) {
             propose(decoded, command instanceof SessionCommand session ? ttlSharing.guard(session, sink) : sink);
         } else if (forwarded) {
@@ -154,12 +156,15 @@ public final class RequestHandler {
     }
 
     /**
-     * Without access control, only clients on a node's machine may administer. A follower checks this before it
+     * Without access control, only clients on a node's machine or with the secret may administer. A follower checks this before it
      * forwards. The leader trusts the follower by its address, because any client can claim to forward. With access
      * control, only the user's rights decide.
      */
     private boolean mayAdminister(Origin origin, boolean forwarded) {
-        return machine.state().access().isOn() || origin == Origin.HERE || (origin == Origin.NODE && forwarded);
+        return machine.state().access().isOn()
+                || origin == Origin.HERE
+                || origin == Origin.SECRET
+                || (origin == Origin.NODE && forwarded);
     }
 
     /** Adds the answer to the audit log, for a request that does not become a log entry. */

@@ -1,0 +1,95 @@
+package io.whatnot.core.wire;
+
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * Accepts exactly the certificates of a {@link ClusterSecret}, from any host. They name the cluster, and the handshake
+ * proves that the peer has the key.
+ */
+final class SecretTrust extends X509ExtendedTrustManager {
+    private static final int FINGERPRINT_BYTES = 4;
+
+    private final String cluster;
+    private final List<X509Certificate> accepted;
+
+    SecretTrust(String cluster, List<X509Certificate> accepted) {
+        this.cluster = cluster;
+        this.accepted = accepted;
+    }
+
+    /** The start of the SHA-256 fingerprint. It tells secrets apart, and reveals nothing: each handshake shows the certificate. */
+    static String fingerprint(X509Certificate certificate) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
+            return HexFormat.of().formatHex(digest, 0, FINGERPRINT_BYTES);
+        } catch (GeneralSecurityException e) {
+            throw new AssertionError("every Java has SHA-256, and a parsed certificate has an encoding", e);
+        }
+    }
+
+    private void check(X509Certificate[] chain) throws CertificateException {
+        X509Certificate shown = chain[0];
+        if (!accepted.contains(shown)) {
+            throw new CertificateException("it has "
+                    + (TlsFiles.isNode(shown, cluster) ? "another secret" : "no secret of cluster \"" + cluster + "\"")
+                    + " (its certificate is " + fingerprint(shown) + ", and the secret of this process accepts "
+                    + accepted.stream().map(SecretTrust::fingerprint).collect(Collectors.joining(" and "))
+                    + "). Give all instances and clients the same " + ClusterSecret.VARIABLE);
+        }
+        try {
+            shown.checkValidity();
+        } catch (CertificateException e) {
+            throw new CertificateException("its " + ClusterSecret.VARIABLE + " is valid only "
+                    + ClusterSecret.validity(shown) + ". Check the clock of this machine, or replace the secret");
+        }
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        check(chain);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        check(chain);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        check(chain);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        check(chain);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        check(chain);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        check(chain);
+    }
+
+    /** None, so that a peer with another secret shows its certificate, and the error can name it. */
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return new X509Certificate[0];
+    }
+}

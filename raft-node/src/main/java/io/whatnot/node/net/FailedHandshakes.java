@@ -1,0 +1,124 @@
+package io.whatnot.node.net;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import io.whatnot.core.wire.ClusterSecret;
+import java.net.InetSocketAddress;
+import java.security.cert.CertificateException;
+import java.util.HexFormat;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLHandshakeException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Explains connections to a gRPC port whose TLS does not fit: another secret or authority, or TLS on one side only. gRPC
+ * would log nothing, or a stack trace for each attempt. This class logs at most one line a minute.
+ */
+final class FailedHandshakes {
+    private static final Logger LOG = LoggerFactory.getLogger(FailedHandshakes.class);
+    private static final long WARN_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int REASON_CHARACTERS_MAX = 400;
+
+    /** The first byte that a client sends: with TLS, and with HTTP/2 in plain text. */
+    private static final byte TLS_HANDSHAKE = 22;
+
+    private static final byte HTTP2_PREFACE = 'P';
+
+    /** The fatal alert protocol_version (RFC 8446, section 6). It tells a client in plain text that the port uses TLS. */
+    private static final String TLS_ALERT = "15030300020246";
+
+    private static final String ADVICE = ". If the cluster has a secret, give all instances and clients the same "
+            + ClusterSecret.VARIABLE + "; otherwise check their settings for TLS";
+
+    private final String whose;
+    private final AtomicLong warnNanos = new AtomicLong(System.nanoTime() - WARN_NANOS);
+
+    FailedHandshakes(String whose) {
+        this.whose = whose;
+    }
+
+    /** Watches a connection that gRPC has not got yet. */
+    void watch(Channel channel) {
+        channel.pipeline().addFirst(new FirstBytes(((InetSocketAddress) channel.remoteAddress()).getHostString()));
+    }
+
+    private void warn(String host, String reason) {
+        long now = System.nanoTime();
+        long last = warnNanos.get();
+        if (now - last >= WARN_NANOS && warnNanos.compareAndSet(last, now)) {
+            LOG.warn(
+                    "a connection of {} from {} failed: {}. This is logged at most once a minute", whose, host, reason);
+        }
+    }
+
+    private static String reason(Throwable failure) {
+        Throwable telling = failure;
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateException) {
+                telling = cause;
+                break;
+            }
+        }
+        String text = String.valueOf(telling.getMessage()).replaceAll("\\p{Cntrl}", " "); // it may quote the peer
+        text = text.substring(0, Math.min(text.length(), REASON_CHARACTERS_MAX));
+        return text.contains(ClusterSecret.VARIABLE)
+                ? text
+                : "one side does not accept the TLS of the other (" + text + ")" + ADVICE;
+    }
+
+    /** Leaves the pipeline after the first bytes, unless it refuses them. */
+    private final class FirstBytes extends ChannelInboundHandlerAdapter {
+        private final String host;
+        private boolean refused;
+
+        FirstBytes(String host) {
+            this.host = host;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            ByteBuf bytes = (ByteBuf) message;
+            if (refused || !bytes.isReadable()) {
+                bytes.release();
+                return;
+            }
+            SslHandler tls = context.pipeline().get(SslHandler.class);
+            if (bytes.getByte(bytes.readerIndex()) == (tls == null ? TLS_HANDSHAKE : HTTP2_PREFACE)) {
+                bytes.release();
+                refuse(context, tls != null);
+                return;
+            }
+            if (tls != null) {
+                tls.handshakeFuture().addListener(handshake -> {
+                    // Not a time-out or a closed connection: those say nothing about the settings.
+                    if (handshake.cause() instanceof SSLHandshakeException failure
+                            && !(failure instanceof SslHandshakeTimeoutException)) {
+                        warn(host, reason(failure));
+                    }
+                });
+            }
+            context.fireChannelRead(bytes);
+            context.pipeline().remove(this);
+        }
+
+        /**
+         * The client closes when it reads the alert, or the greeting of HTTP/2. An earlier close could reset the
+         * connection, and the client would not learn why.
+         */
+        private void refuse(ChannelHandlerContext context, boolean hasTls) {
+            refused = true;
+            if (hasTls) {
+                context.writeAndFlush(Unpooled.wrappedBuffer(HexFormat.of().parseHex(TLS_ALERT)));
+            }
+            warn(host, (hasTls ? "it has no TLS, and this node has" : "it has TLS, and this node has none") + ADVICE);
+            context.executor().schedule(() -> context.close(), 1, TimeUnit.SECONDS);
+        }
+    }
+}
