@@ -1,7 +1,9 @@
 package io.whatnot.client;
 
 import io.whatnot.client.internal.peers.DnsPeers;
+import io.whatnot.client.internal.peers.KubernetesPeers;
 import io.whatnot.core.platform.Platform;
+import java.nio.file.Path;
 import java.time.Duration;
 
 /**
@@ -9,6 +11,21 @@ import java.time.Duration;
  * immutable: each option returns a new value. They accept at most 1,000 instances.
  */
 public interface Peers extends Platform {
+    /**
+     * The instances are the pods of this pod's namespace that have these labels. The cluster needs no operator: Kubernetes
+     * proves that a process has ended, and keeps the cluster's record in the Lease {@code whatnot-CLUSTER}.
+     *
+     * <p>The pod's service account needs {@code get} and {@code list} on pods, and {@code create}, {@code get} and {@code
+     * update} on leases. Don't force the deletion of a pod that may still run, and don't delete the Lease while an instance
+     * runs: either can cause two clusters.
+     *
+     * @param labels a label selector, as for {@code kubectl get pods --selector}, such as {@code app=shop}
+     * @throws IllegalArgumentException if the selector is empty or has characters that no selector has
+     */
+    static Kubernetes kubernetes(String labels) {
+        return KubernetesPeers.of(labels);
+    }
+
     /**
      * The instances are the addresses of one DNS name. It must list all instances that run, also those that are not ready.
      * DNS can't prove that an instance has ended. So an operator founds the cluster, and lets it go on after the loss of a
@@ -22,6 +39,40 @@ public interface Peers extends Platform {
      */
     static Dns dns(String nameAndPort) {
         return DnsPeers.of(nameAndPort);
+    }
+
+    /** The instances in pods. A pod needs none of these options. An option wins over its variable. */
+    interface Kubernetes extends Peers {
+        /** The port of all instances; they also listen on the next. Default: that of {@code WHATNOT_ADDRESS}, or 7400. */
+        Kubernetes port(int port);
+
+        /**
+         * The container that runs this process; also {@code WHATNOT_KUBERNETES_CONTAINER}. Default: the pod's only
+         * container. If there are several and none is named, the end of a container proves nothing. A crash is then proven
+         * only when the next process has started, or the pod has ended. <b>A wrong name can cause two clusters.</b>
+         */
+        Kubernetes container(String name);
+
+        /**
+         * The pod that runs this process; also {@code WHATNOT_KUBERNETES_POD}. Default: the pod that the token was issued
+         * for, or else {@code POD_NAME}, {@code HOSTNAME} or the host name. <b>A wrong name can cause two clusters.</b>
+         */
+        Kubernetes pod(String name);
+
+        /** The pod's namespace; also {@code WHATNOT_KUBERNETES_NAMESPACE}. Default: that of the service account. */
+        Kubernetes namespace(String name);
+
+        /**
+         * The folder with the files {@code token}, {@code ca.crt} and {@code namespace}; also {@code
+         * WHATNOT_KUBERNETES_ACCOUNT}. Default: {@code /var/run/secrets/kubernetes.io/serviceaccount}.
+         */
+        Kubernetes serviceAccount(Path folder);
+
+        /**
+         * The API server, as {@code https://host:port}; also {@code WHATNOT_KUBERNETES_API}. Only a loopback address may
+         * have {@code http}. Default: {@code KUBERNETES_SERVICE_HOST} and {@code KUBERNETES_SERVICE_PORT}.
+         */
+        Kubernetes apiServer(String url);
     }
 
     /** The instances behind a DNS name. */

@@ -25,6 +25,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.whatnot.client.internal.ManagerBuilder;
 import io.whatnot.client.internal.callback.CallbackExecutor;
+import io.whatnot.client.internal.peers.KubernetesPeers;
 import io.whatnot.client.internal.wire.NettyChannels;
 import io.whatnot.core.model.LeaseId;
 import java.security.SecureRandom;
@@ -230,7 +231,7 @@ final class ArchitectureTest {
         noClasses().should().dependOnClassesThat(assignableTo(Clock.class)).check(SDK);
         noClasses()
                 .that()
-                .doNotBelongToAnyOf(ManagerBuilder.class)
+                .doNotBelongToAnyOf(ManagerBuilder.class, KubernetesPeers.class) // which is made before any manager
                 .should()
                 .callMethod(InstantSource.class, "system")
                 .check(SDK);

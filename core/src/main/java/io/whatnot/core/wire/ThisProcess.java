@@ -18,7 +18,8 @@ public final class ThisProcess {
         return ProcessHandle.current().pid() + (known.isEmpty() ? "" : "@" + known);
     }
 
-    private static String host() {
+    /** The name of this host; empty if it is unknown. Does no DNS lookup. */
+    public static String host() {
         for (String variable : new String[] {"HOSTNAME", "COMPUTERNAME"}) {
             String value = System.getenv(variable);
             if (value != null && !value.isBlank()) {

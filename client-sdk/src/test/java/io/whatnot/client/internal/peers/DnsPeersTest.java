@@ -1,5 +1,6 @@
 package io.whatnot.client.internal.peers;
 
+import static io.whatnot.client.internal.peers.FakeNetwork.addresses;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -7,13 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.whatnot.client.Peers;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -153,43 +150,5 @@ final class DnsPeersTest {
 
     private static long cacheSeconds(Map<String, String> properties) {
         return SystemNetwork.cacheTime(properties::get, properties::get, 30).toSeconds();
-    }
-
-    private static List<InetAddress> addresses(String... literals) throws UnknownHostException {
-        List<InetAddress> addresses = new ArrayList<>();
-        for (String literal : literals) {
-            addresses.addAll(List.of(InetAddress.getAllByName(literal)));
-        }
-        return addresses;
-    }
-
-    private static final class FakeNetwork implements Network {
-        List<InetAddress> listed = List.of();
-        List<InetAddress> own = List.of();
-        List<InetAddress> sources = List.of();
-        String failure = "Unable to resolve host shop.test in hosts file hosts";
-
-        @Override
-        public List<InetAddress> resolve(String name) throws UnknownHostException {
-            if (listed.isEmpty()) {
-                throw new UnknownHostException(failure);
-            }
-            return listed;
-        }
-
-        @Override
-        public Duration cacheTime() {
-            return Duration.ofSeconds(7);
-        }
-
-        @Override
-        public List<InetAddress> ownAddresses() {
-            return own;
-        }
-
-        @Override
-        public Optional<InetAddress> sourceFor(InetAddress target) {
-            return sources.stream().findFirst();
-        }
     }
 }

@@ -1,0 +1,103 @@
+package io.whatnot.client.internal.peers;
+
+import io.whatnot.client.internal.peers.KubernetesApi.Resource;
+import io.whatnot.core.platform.Platform.RecordStore;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** A cluster's record, in an annotation of a Lease object. The Lease has no holder and no duration, so it never expires. */
+final class LeaseRecord implements RecordStore {
+    private static final String RECORD = "whatnot.io/record";
+    private static final String SERVICE = "whatnot.io/service";
+    private static final String PREVIOUS_VERSION = "whatnot.io/previous-version";
+    private static final int READABLE_CHARACTERS_MAX = 63;
+    private static final int HASH_BYTES = 10;
+
+    /** Gives the API, or says why this process has none. */
+    interface Access {
+        KubernetesApi api() throws IOException;
+    }
+
+    private final Access access;
+    private final String name;
+    private final String service;
+
+    LeaseRecord(Access access, String cluster, String service) {
+        this.access = access;
+        this.name = nameOf(cluster);
+        this.service = service;
+    }
+
+    /** A name that Kubernetes would refuse is simplified, and gets a dot and a hash. No other name has a dot. */
+    static String nameOf(String cluster) {
+        String simple = ("whatnot-" + cluster.substring(0, Math.min(cluster.length(), READABLE_CHARACTERS_MAX)))
+                .toLowerCase(Locale.ROOT)
+                .replaceAll("[^a-z0-9]+", "-")
+                .replaceFirst("-$", "");
+        if (simple.equals("whatnot-" + cluster)) {
+            return simple;
+        }
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(cluster.getBytes(StandardCharsets.UTF_8));
+            return simple + "." + HexFormat.of().formatHex(hash, 0, HASH_BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError("every JDK has SHA-256", e);
+        }
+    }
+
+    @Override
+    public Optional<Version> read() throws IOException {
+        KubernetesApi api = access.api();
+        Json lease = api.get(Resource.LEASES, name);
+        if (lease == null) {
+            return Optional.empty();
+        }
+        Json metadata = lease.at("metadata");
+        Json annotations = metadata.at("annotations");
+        String thisLease = "The Lease " + name + " in the namespace " + api.namespace();
+        if (!annotations.properties().containsKey(RECORD)) {
+            throw new SetupException(thisLease + " is not Whatnot's: it lacks the annotation " + RECORD
+                    + ". Give the cluster another name, or delete that Lease if nothing uses it");
+        }
+        if (!annotations.textAt(SERVICE).equals(service)) {
+            throw new SetupException(thisLease + " belongs to " + annotations.textAt(SERVICE)
+                    + ", but this instance is one of " + service + ". Give each service its own cluster name."
+                    + " If you have changed the labels, stop all old instances, then run: kubectl annotate --overwrite"
+                    + " --namespace " + api.namespace() + " lease " + name + " '" + SERVICE + "=" + service + "'");
+        }
+        return Optional.of(new Version(
+                annotations.textAt(RECORD), metadata.textAt("uid") + " " + metadata.textAt("resourceVersion")));
+    }
+
+    @Override
+    public boolean create(String text) throws IOException {
+        return access.api().create(Resource.LEASES, lease(text, Map.of()));
+    }
+
+    @Override
+    public boolean replace(Version read, String text) throws IOException {
+        String[] tag = read.tag().split(" ", -1);
+        if (tag.length != 2 || tag[0].isEmpty() || tag[1].isEmpty()) {
+            throw new IllegalArgumentException("\"" + read.tag() + "\" is not a version that read() has returned");
+        }
+        // Without the UID, an update creates a deleted Lease again.
+        Map<String, String> conditions = Map.of("uid", tag[0], "resourceVersion", tag[1]);
+        return access.api().update(Resource.LEASES, name, lease(text, conditions));
+    }
+
+    private Map<String, ?> lease(String text, Map<String, String> conditions) {
+        // An update that changes nothing keeps its version, so a second write of that version would succeed too.
+        String previous = conditions.getOrDefault("resourceVersion", "");
+        Map<String, Object> metadata = new HashMap<>(conditions);
+        metadata.put("name", name);
+        metadata.put("annotations", Map.of(RECORD, text, SERVICE, service, PREVIOUS_VERSION, previous));
+        return Map.of("apiVersion", "coordination.k8s.io/v1", "kind", "Lease", "metadata", metadata);
+    }
+}
