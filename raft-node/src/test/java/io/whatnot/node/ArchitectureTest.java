@@ -19,6 +19,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import io.whatnot.core.annotation.Internal;
 import io.whatnot.core.engine.HeapBudget;
 import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.node.raft.FatalError;
 import io.whatnot.node.raft.NodeLog;
@@ -179,7 +180,7 @@ class ArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
                                 CONFIG, "io.whatnot.core.input..", "java..", "org.jspecify..", "org.snakeyaml..")
-                        .or(belongToAnyOf(Endpoints.class, HeapBudget.class, Internal.class)))
+                        .or(belongToAnyOf(Endpoints.class, ClusterSecret.class, HeapBudget.class, Internal.class)))
                 .check(CLASSES);
     }
 
