@@ -229,11 +229,12 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
                 .map(Endpoints::checked)
                 .distinct()
                 .toList();
-        return connect(options(list, onRecovered), namespace -> {}, () -> {});
+        return connect(false, options(list, onRecovered), namespace -> {}, () -> {});
     }
 
-    private ClientManager connect(ClientOptions options, Consumer<String> onNamespace, Runnable release) {
-        NettyChannels channels = new NettyChannels(checkedTls(), cluster);
+    private ClientManager connect(
+            boolean isElastic, ClientOptions options, Consumer<String> onNamespace, Runnable release) {
+        NettyChannels channels = new NettyChannels(checkedTls(), cluster, isElastic);
         return build(options, channels.wire(tokens()), onNamespace, () -> {
             channels.close();
             release.run();
@@ -242,7 +243,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
 
     @Override
     public NamespaceManager build() {
-        NodeOptions.Plan plan = nodeOptions.plan(cluster, System.getenv());
+        NodeOptions.Plan plan = nodeOptions.plan(cluster, tls, System.getenv());
         if (tls == null) {
             tls = plan.clientTls();
         }
@@ -280,7 +281,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     }
 
     private ClientManager connect(OwnNode node, ClientOptions options, Consumer<String> onNamespace, Runnable release) {
-        ClientManager manager = connect(options, onNamespace, release);
+        ClientManager manager = connect(node.isElastic(), options, onNamespace, release);
         if (node.isElastic()) {
             manager.followOwnInstance(node::waitsFor);
         }

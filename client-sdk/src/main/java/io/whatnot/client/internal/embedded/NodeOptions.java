@@ -74,13 +74,17 @@ public final class NodeOptions {
      * Checks that the options fit together, and completes them.
      *
      * @param cluster the cluster's name; empty if the application gave none
+     * @param tls the manager's own; if it has a secret, so has the node
      * @param environment has the defaults of an elastic node
      */
-    public Plan plan(String cluster, Map<String, String> environment) {
+    public Plan plan(String cluster, @Nullable Tls tls, Map<String, String> environment) {
         Map<String, String> all = new LinkedHashMap<>(raft == null ? Map.of() : raft.settings());
         all.putAll(settings);
         if (!cluster.isEmpty()) {
             all.put("cluster", cluster);
+        }
+        if (tls != null && tls.secret() != null) {
+            all.putIfAbsent(ElasticSettings.SECRET, tls.secret());
         }
         if (peers != null) {
             requireOnlyPeers(cluster);
@@ -128,6 +132,10 @@ public final class NodeOptions {
             @Nullable Consumer<AuditRecord> audit) {
         /** How the manager secures its connections, unless the application says it; null if the node has no TLS. */
         public @Nullable Tls clientTls() {
+            String secret = settings.get(ElasticSettings.SECRET);
+            if (secret != null) {
+                return Tls.secret(secret);
+            }
             String authorities = settings.get("tls.authorities");
             return authorities == null ? null : Tls.trusting(Path.of(authorities));
         }

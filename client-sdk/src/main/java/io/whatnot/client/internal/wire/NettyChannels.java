@@ -48,9 +48,10 @@ public final class NettyChannels implements AutoCloseable {
      *
      * @param tls null for plain text
      * @param cluster the name that the cluster must have; empty for any
+     * @param anyHost whether a node's certificate must name the cluster, and not its host, which changes in an elastic one
      * @throws IllegalArgumentException if the files can't be read, or the secret is for another cluster
      */
-    public NettyChannels(@Nullable Tls tls, String cluster) {
+    public NettyChannels(@Nullable Tls tls, String cluster, boolean anyHost) {
         try {
             if (tls == null) {
                 this.files = null;
@@ -61,7 +62,7 @@ public final class NettyChannels implements AutoCloseable {
                 this.credentials = (cluster.isEmpty() ? secret : secret.requireCluster(cluster)).toNodes();
             } else {
                 this.files = new TlsFiles(tls.certificate(), tls.key(), tls.authorities());
-                this.credentials = files.toHosts();
+                this.credentials = anyHost ? files.toNodes(cluster) : files.toHosts();
             }
         } catch (IOException e) {
             throw new IllegalArgumentException("TLS can't be used: " + e.getMessage(), e);

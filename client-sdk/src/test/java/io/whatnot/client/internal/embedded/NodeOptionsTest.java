@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Peers;
 import io.whatnot.client.Raft;
+import io.whatnot.client.Tls;
+import io.whatnot.core.wire.ClusterSecret;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -45,7 +47,9 @@ final class NodeOptionsTest {
 
     @Test
     void withoutVariablesThePlatformGivesTheAddress() {
-        assertThat(with(PEERS).plan("shop", Map.of("WHATNOT_ADDRESS", " ")).settings())
+        assertThat(with(PEERS)
+                        .plan("shop", null, Map.of("WHATNOT_ADDRESS", " "))
+                        .settings())
                 .isEqualTo(Map.of("cluster", "shop", "endpoint", "127.0.0.5:7400"));
     }
 
@@ -56,7 +60,7 @@ final class NodeOptionsTest {
                 "WHATNOT_INSECURE", " 'True' ",
                 "WHATNOT_SECRET", "\"a\nb\"\r\n");
 
-        assertThat(with(new OneInstance("")).plan("shop", environment).settings())
+        assertThat(with(new OneInstance("")).plan("shop", null, environment).settings())
                 .isEqualTo(Map.of(
                         "cluster", "shop", "endpoint", "127.0.0.6:7400", "insecure", "true", "tls.secret", "a\nb"));
     }
@@ -69,7 +73,7 @@ final class NodeOptionsTest {
         options.set("insecure", "false");
 
         NodeOptions.Plan plan = options.plan(
-                "shop", Map.of("WHATNOT_ADDRESS", "x", "WHATNOT_INSECURE", "x", "WHATNOT_SECRET", "theirs"));
+                "shop", null, Map.of("WHATNOT_ADDRESS", "x", "WHATNOT_INSECURE", "x", "WHATNOT_SECRET", "theirs"));
 
         assertThat(plan.settings())
                 .isEqualTo(Map.of(
@@ -78,11 +82,25 @@ final class NodeOptionsTest {
     }
 
     @Test
+    void theNodeAndTheManagerShareOneSecret() {
+        String secret = ClusterSecret.create("shop").text().strip();
+
+        assertThat(with(PEERS).plan("shop", Tls.secret(secret), Map.of()).settings())
+                .containsEntry("tls.secret", secret);
+        assertThat(with(PEERS)
+                        .plan("shop", null, Map.of("WHATNOT_SECRET", secret))
+                        .clientTls())
+                .isEqualTo(Tls.secret(secret));
+        NodeOptions.Plan empty = with(PEERS).plan("shop", null, Map.of("WHATNOT_SECRET", ""));
+        assertThatThrownBy(empty::clientTls).hasMessageContaining("WHATNOT_SECRET");
+    }
+
+    @Test
     void aNodeWithAFolderIgnoresTheVariables() {
         NodeOptions options = new NodeOptions();
         options.raft(Raft.node("127.0.0.1:7400"));
 
-        assertThat(options.plan("", Map.of("WHATNOT_INSECURE", "true", "WHATNOT_SECRET", "s"))
+        assertThat(options.plan("", null, Map.of("WHATNOT_INSECURE", "true", "WHATNOT_SECRET", "s"))
                         .settings())
                 .containsOnlyKeys("node", "nodes");
     }
@@ -91,15 +109,15 @@ final class NodeOptionsTest {
     void aWrongAddressIsRefusedWithItsOrigin() {
         Map.of("shop", "write host:port", "a:65535", "up to 65534", "0.0.0.0:7400", "can't connect to")
                 .forEach((address, rule) -> assertThatThrownBy(
-                                () -> with(PEERS).plan("shop", Map.of("WHATNOT_ADDRESS", address)))
+                                () -> with(PEERS).plan("shop", null, Map.of("WHATNOT_ADDRESS", address)))
                         .isInstanceOf(IllegalArgumentException.class)
                         .hasMessageContainingAll("WHATNOT_ADDRESS", address, rule));
         assertThatThrownBy(() -> NamespaceManager.builder().withAddress("shop"))
                 .hasMessageContaining("write host:port");
-        assertThatThrownBy(() -> with(new OneInstance("")).plan("shop", Map.of()))
+        assertThatThrownBy(() -> with(new OneInstance("")).plan("shop", null, Map.of()))
                 .isInstanceOf(UncheckedIOException.class)
                 .hasMessageContainingAll("there is no network", "WHATNOT_ADDRESS");
-        assertThatThrownBy(() -> with(PEERS).plan("shop", Map.of("WHATNOT_INSECURE", "yes")))
+        assertThatThrownBy(() -> with(PEERS).plan("shop", null, Map.of("WHATNOT_INSECURE", "yes")))
                 .hasMessage("the variable WHATNOT_INSECURE is \"yes\"; write true or false");
     }
 
