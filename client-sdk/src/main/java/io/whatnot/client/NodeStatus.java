@@ -25,7 +25,7 @@ import java.util.Optional;
  * @param clusterId the random id of its cluster, as 16 hexadecimal digits; empty if the node knows none
  * @param recoveryLeftMillis how long the cluster still refuses writes because it has lost its memory; 0 if it is not
  *     recovering, or the node's version does not report it
- * @param epoch the term in which the cluster last re-formed after it lost its memory; 0 if it never did
+ * @param epoch the number that rises when the cluster re-forms after a loss of memory, or raises its tokens
  * @param log where it keeps its log, {@code memory} or {@code rocksdb}; empty if its version does not report it
  * @param leaderSince when it learned of the present leader, by its own clock; empty if it knows no leader, or its version
  *     does not report it

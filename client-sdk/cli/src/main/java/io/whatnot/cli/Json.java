@@ -1,5 +1,6 @@
 package io.whatnot.cli;
 
+import io.whatnot.core.model.JsonTwins;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Token;
@@ -105,7 +106,22 @@ final class Json {
         if (present != null) {
             json.writeName(name);
             write(json, present);
+            long number = wholeNumberOf(present);
+            if (JsonTwins.isNeededFor(number)) {
+                json.writeStringProperty(JsonTwins.keyOf(name), Long.toString(number));
+            }
         }
+    }
+
+    /** Returns 0 for everything that is not written as a number of 64 bits. */
+    private static long wholeNumberOf(Object view) {
+        if (view instanceof Revision revision) {
+            return revision.value();
+        }
+        if (view instanceof Token token) {
+            return token.value();
+        }
+        return view instanceof Long number ? number : 0;
     }
 
     private static @Nullable Object read(Record record, RecordComponent component) {

@@ -34,6 +34,12 @@ final class HttpGuardTest {
     private HttpServer server;
     private volatile String price = "100";
 
+    /** The tokens of an elastic cluster, of which a floating-point number can't tell neighbours apart. */
+    @BeforeEach
+    void raiseTokens() throws InterruptedException {
+        whatnot.admin().raiseTokensAbove(8_700L << 44);
+    }
+
     @BeforeEach
     void serve() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -31,6 +31,12 @@ final class JdbcGuardTest {
     private final Namespace bank = whatnot.namespace("bank");
     private final JdbcGuard guard = new JdbcGuard("accounts", "id", "token");
 
+    /** The tokens of an elastic cluster, of which a floating-point number can't tell neighbours apart. */
+    @BeforeEach
+    void raiseTokens() throws InterruptedException {
+        whatnot.admin().raiseTokensAbove(8_700L << 44);
+    }
+
     @BeforeEach
     void createTable() throws SQLException {
         execute("create table accounts (id varchar primary key, balance bigint, token bigint default 0)");

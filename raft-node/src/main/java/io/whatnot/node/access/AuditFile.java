@@ -1,6 +1,7 @@
 package io.whatnot.node.access;
 
 import io.whatnot.core.model.AuditRecord;
+import io.whatnot.core.model.JsonTwins;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.StringWriter;
@@ -80,10 +81,10 @@ final class AuditFile implements AutoCloseable {
         try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), line)) {
             json.writeStartObject();
             json.writeStringProperty("at", clock.instant().toString());
-            json.writeNumberProperty("revision", record.revision());
+            writeId(json, "revision", record.revision());
             json.writeStringProperty("user", record.actor().user());
             json.writeStringProperty("role", record.actor().role());
-            json.writeNumberProperty("session", record.actor().session());
+            writeId(json, "session", record.actor().session());
             json.writeStringProperty("client", record.actor().name());
             json.writeStringProperty("action", record.action());
             json.writeStringProperty("details", record.details());
@@ -94,6 +95,13 @@ final class AuditFile implements AutoCloseable {
             json.writeEndObject();
         }
         return line.toString();
+    }
+
+    private static void writeId(JsonGenerator json, String key, long id) {
+        json.writeNumberProperty(key, id);
+        if (JsonTwins.isNeededFor(id)) {
+            json.writeStringProperty(JsonTwins.keyOf(key), Long.toString(id));
+        }
     }
 
     @Override

@@ -53,7 +53,7 @@ final class Metrics implements AutoCloseable {
             new Gauge("whatnot_feature_level", "The cluster's feature level", V1.StatusReply::getFeatureLevel),
             new Gauge(
                     "whatnot_epoch",
-                    "The term in which the cluster last re-formed after it lost its memory; 0 if it never did",
+                    "The number that rises when the cluster re-forms after a loss of memory, or raises its tokens",
                     V1.StatusReply::getEpoch),
             new Gauge(
                     "whatnot_recovery_left_seconds",

@@ -15,6 +15,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class AuditFileTest {
     @Test
+    void idsThatReadersMayRoundAreAlsoStrings(@TempDir Path folder) throws Exception {
+        long id = (8_700L << 44) + 1;
+        try (AuditFile file = new AuditFile(folder.resolve("audit"), InstantSource.system())) {
+            file.write(List.of(new AuditRecord(new Actor("a", id, "", ""), id + 1, "Put", "", AuditRecord.DONE, "")));
+        }
+
+        assertThat(folder.resolve("audit.0"))
+                .content()
+                .contains("\"revision\":153052018586419202,\"revisionText\":\"153052018586419202\"")
+                .contains("\"session\":153052018586419201,\"sessionText\":\"153052018586419201\"");
+    }
+
+    @Test
     void onlyTheOwnerCanReadTheFilesEvenAfterARotation(@TempDir Path folder) throws Exception {
         try (RandomAccessFile full =
                 new RandomAccessFile(folder.resolve("audit.0").toFile(), "rw")) {

@@ -10,6 +10,7 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.TestSize;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,6 +50,9 @@ final class ConsoleTest {
         cluster.http(addresses);
         cluster.startAll();
         manager = cluster.connect("the shop");
+        if (TestSize.isFull()) { // the ids of an elastic cluster, which JavaScript's numbers would round
+            manager.admin().raiseTokensAbove(8_700L << 44);
+        }
         browser = Browser.start();
     }
 

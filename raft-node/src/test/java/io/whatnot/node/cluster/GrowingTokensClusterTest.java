@@ -115,6 +115,31 @@ final class GrowingTokensClusterTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {8_700, 499_799})
+    void serversExceedTheBackupOfAnElasticCluster(long epoch) throws Exception {
+        long old = Revision.startOf(epoch) + (3_599L << 32);
+        Path file = Files.writeString(folder.resolve("backup"), """
+                {"backup":"whatnot","version":1,"clusterId":"00000000000000ab","term":2,"epoch":%d,"revision":%d}
+                {"namespace":"shop"}
+                {"end":2}
+                """.formatted(epoch, old));
+        try (TestCluster cluster = TestCluster.startToGrow(folder.resolve("new"), 3, 3, 0, false)) {
+            long restored;
+            try (NamespaceManager client = connect(cluster)) {
+                await().atMost(PATIENCE)
+                        .until(() -> cluster.running().stream()
+                                .allMatch(node -> node.engine().state().isFounded()));
+                assertThat(client.admin().restore(file).notes()).isEmpty();
+                restored = token(cluster);
+                assertThat(restored).isGreaterThan(old);
+            }
+            cluster.stopAll();
+            cluster.startAll();
+            assertThat(token(cluster)).isGreaterThan(restored);
+        }
+    }
+
     @Test
     void aBackupWithoutItsOriginRaisesTokensOnlyInAClusterWithoutData() throws Exception {
         Path file = Files.writeString(folder.resolve("backup"), """

@@ -18,12 +18,6 @@ import java.util.Optional;
 
 /** The first step of a restore: raises the tokens of another cluster above those of the backup's cluster. */
 final class GrowingTokens {
-    /**
-     * The old cluster may have begun epochs after the backup. This many of its later terms are covered. With more, one
-     * restore would reach epoch 512, from which jq and JavaScript round ids.
-     */
-    static final long LATER_TERMS = 200;
-
     private static final String BY_HAND =
             "run \"whatnot admin raise-tokens TOKEN\" with the highest token that other systems have stored";
 
@@ -39,7 +33,7 @@ final class GrowingTokens {
     Optional<String> exceed(Origin backup) throws InterruptedException {
         List<NodeStatus> nodes = whatnot.nodes();
         Origin here = Origin.of(nodes);
-        long epoch = epochAbove(backup);
+        long epoch = NeededEpoch.of(here, backup, System.currentTimeMillis());
         boolean idsAreKnown = !backup.clusterId().isEmpty() && !here.clusterId().isEmpty();
         if ((idsAreKnown && backup.clusterId().equals(here.clusterId())) || here.epoch() >= epoch) {
             return Optional.empty();
@@ -67,13 +61,6 @@ final class GrowingTokens {
                 ? Optional.of("the backup does not say how high its tokens were. They continue above "
                         + Revision.startOf(epoch) + "; if the old cluster had higher ones, " + BY_HAND)
                 : Optional.empty();
-    }
-
-    /** Counts from the epoch instead of the term if the old cluster has had too many elections. */
-    private static long epochAbove(Origin backup) {
-        long latest = Math.max(backup.term(), backup.epoch());
-        boolean fits = latest < Revision.RAISED_EPOCH_MAX - LATER_TERMS;
-        return (fits ? latest : Math.min(backup.epoch(), Revision.RAISED_EPOCH_MAX)) + LATER_TERMS + 1;
     }
 
     private static Optional<String> notRaised(String why) {

@@ -10,10 +10,22 @@ import java.util.List;
  *
  * @param clusterId empty if unknown
  * @param term the highest Raft term of the nodes; 0 if unknown
- * @param epoch the highest epoch of the nodes
+ * @param revision the highest revision of the nodes. Unless the cluster is elastic, the header keeps only its epoch
  */
-record Origin(String clusterId, long term, long epoch) {
+record Origin(String clusterId, long term, long revision) {
     static final Origin UNKNOWN = new Origin("", 0, 0);
+
+    /** A cluster in one process has no elections, so a restore can raise its epoch above its term, but hardly this far. */
+    private static final long ELASTIC_EPOCH_MIN = 1_000;
+
+    long epoch() {
+        return Revision.epochOf(revision);
+    }
+
+    /** Whether its epochs follow the clock. The epoch of servers never exceeds their term. */
+    boolean isElastic() {
+        return epoch() > term && epoch() >= ELASTIC_EPOCH_MIN;
+    }
 
     /** Describes the cluster of the leader or, without one, of the node with the newest data. */
     static Origin of(List<NodeStatus> nodes) {
@@ -26,16 +38,18 @@ record Origin(String clusterId, long term, long epoch) {
         return new Origin(
                 id,
                 nodes.stream().mapToLong(NodeStatus::term).max().orElse(0),
-                nodes.stream().mapToLong(node -> node.revision().epoch()).max().orElse(0));
+                nodes.stream().mapToLong(node -> node.revision().value()).max().orElse(0));
     }
 
     static Origin of(BackupLine header) {
         return header.has("term")
-                ? new Origin(
-                        header.text("clusterId"),
-                        number(header, "term", Integer.MAX_VALUE),
-                        number(header, "epoch", Revision.EPOCH_MAX))
+                ? new Origin(header.text("clusterId"), number(header, "term", Integer.MAX_VALUE), revisionOf(header))
                 : UNKNOWN;
+    }
+
+    private static long revisionOf(BackupLine header) {
+        long least = Revision.startOf(number(header, "epoch", Revision.EPOCH_MAX));
+        return header.has("revision") ? Math.max(least, number(header, "revision", Long.MAX_VALUE)) : least;
     }
 
     private static long number(BackupLine header, String name, long most) {
@@ -49,10 +63,11 @@ record Origin(String clusterId, long term, long epoch) {
 
     /** Adds what a read has shown, in case no node has reported its status. */
     Origin including(Revision read) {
-        return new Origin(clusterId, term, Math.max(epoch, read.epoch()));
+        return new Origin(clusterId, term, Math.max(revision, read.value()));
     }
 
     BackupLine addTo(BackupLine header) {
-        return header.with("clusterId", clusterId).with("term", term).with("epoch", epoch);
+        BackupLine line = header.with("clusterId", clusterId).with("term", term).with("epoch", epoch());
+        return isElastic() ? line.with("revision", revision) : line;
     }
 }
