@@ -25,6 +25,8 @@ import io.whatnot.node.raft.NodeLog;
 import io.whatnot.node.raft.RaftLog;
 import io.whatnot.node.raft.RaftLogOptions;
 import io.whatnot.node.raft.RaftMember;
+import io.whatnot.node.raft.elastic.ElasticHost;
+import io.whatnot.node.raft.elastic.Seat;
 import io.whatnot.node.rpc.ClientServer;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -68,7 +70,18 @@ public final class WhatnotNode implements AutoCloseable {
     private final ClientServer server;
     private final @Nullable AdminServer http;
 
-    private WhatnotNode(NodeConfig config, @Nullable Consumer<AuditRecord> audit, FatalError fatal, int levelMax)
+    /** Opens the log, once it is known how connections are secured. */
+    private interface LogOpener {
+        NodeLog open(NodeTransport transport) throws IOException;
+    }
+
+    /** @param instance null unless this is the node of a seat */
+    private WhatnotNode(
+            NodeConfig config,
+            @Nullable Consumer<AuditRecord> audit,
+            int levelMax,
+            LogOpener opener,
+            Seat.@Nullable Owner instance)
             throws IOException {
         this.config = config;
         Deque<Runnable> opened = new ArrayDeque<>(); // the latest first
@@ -82,7 +95,7 @@ public final class WhatnotNode implements AutoCloseable {
             this.peers = GrpcWire.checked(
                     endpoint -> PeerChannels.open(endpoint, transport.toNodes()), PeerChannels::callingLoop, scheduler);
             opened.push(peers::close);
-            this.log = new RaftLog(raftOptions(config, levelMax, transport), fatal);
+            this.log = opener.open(transport);
             opened.push(log::close);
             this.engine = new Engine(
                     new Engine.Options(config.cluster(), config.self().client(), config.electionTimeoutMillis())
@@ -102,7 +115,7 @@ public final class WhatnotNode implements AutoCloseable {
             this.access = new AccessControl(config, engine, audit);
             opened.push(access::close);
             NodeHosts hosts = hosts();
-            this.server = server(transport, hosts);
+            this.server = server(transport, hosts, instance);
             opened.push(server::close);
             this.http = http(transport, hosts);
         } catch (IOException | RuntimeException | Error e) {
@@ -111,7 +124,8 @@ public final class WhatnotNode implements AutoCloseable {
         }
     }
 
-    private ClientServer server(NodeTransport transport, NodeHosts hosts) throws IOException {
+    private ClientServer server(NodeTransport transport, NodeHosts hosts, Seat.@Nullable Owner instance)
+            throws IOException {
         try {
             return new ClientServer(
                     Endpoints.address(config.listenClient()),
@@ -125,7 +139,10 @@ public final class WhatnotNode implements AutoCloseable {
         } catch (IOException e) {
             throw new IOException(
                     "can't listen for clients at " + config.listenClient() + ": " + rootMessage(e)
-                            + ". Is another node running there? Set listen.client to a free address of this machine",
+                            + ". Is another node running there? "
+                            + (instance == null
+                                    ? "Set listen.client to a free address of this machine"
+                                    : ElasticHost.PORT_REMEDY),
                     e);
         }
     }
@@ -175,22 +192,44 @@ public final class WhatnotNode implements AutoCloseable {
         if (Thread.currentThread().isInterrupted()) {
             throw interrupted(null); // the JDK would fail every file access, which looks like a full disk
         }
-        warnOfTooFewDescriptors(config);
-        warnOfTooSmallHeap(config);
-        warnOfStrangers(config);
+        checkSurroundings(config);
         WhatnotNode node;
         try {
-            node = new WhatnotNode(config, audit, fatal, levelMax);
+            node = new WhatnotNode(
+                    config,
+                    audit,
+                    levelMax,
+                    transport -> new RaftLog(raftOptions(config, levelMax, transport), fatal),
+                    null);
         } catch (IOException e) {
             throw Thread.currentThread().isInterrupted() ? interrupted(e) : e;
         }
+        return node.started();
+    }
+
+    /** Starts the node of an elastic instance's seat. */
+    static WhatnotNode ofSeat(
+            NodeConfig config, @Nullable Consumer<AuditRecord> audit, int levelMax, NodeLog log, Seat.Owner instance)
+            throws IOException {
+        return new WhatnotNode(config, audit, levelMax, transport -> log, instance).started();
+    }
+
+    private WhatnotNode started() {
         try {
-            node.engine.start();
+            engine.start();
         } catch (RuntimeException | Error e) {
-            node.close();
+            close();
             throw e;
         }
-        return node;
+        return this;
+    }
+
+    /** Refuses settings whose libraries are missing, and warns of those that don't fit the process or the network. */
+    static void checkSurroundings(NodeConfig config) {
+        OptionalLibraries.require(config, WhatnotNode.class.getClassLoader());
+        warnOfTooFewDescriptors(config);
+        warnOfTooSmallHeap(config);
+        warnOfStrangers(config);
     }
 
     private static IOException interrupted(@Nullable IOException failure) {
@@ -314,7 +353,7 @@ public final class WhatnotNode implements AutoCloseable {
     public V1.StatusReply status() {
         String role = role(); // first, so that the revision is no older than the role
         V1.StatusReply.Builder status = engine.status()
-                .setNode(config.node())
+                .setNode(log.name())
                 .setRole(role)
                 .setTerm(log.term())
                 .putAllCounters(log.counters())

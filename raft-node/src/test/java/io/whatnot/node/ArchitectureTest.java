@@ -18,6 +18,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.whatnot.core.annotation.Internal;
 import io.whatnot.core.engine.HeapBudget;
+import io.whatnot.core.engine.RecordKeeper;
 import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.Endpoints;
@@ -26,6 +27,15 @@ import io.whatnot.node.raft.NodeLog;
 import io.whatnot.node.raft.RaftLog;
 import io.whatnot.node.raft.RaftLogOptions;
 import io.whatnot.node.raft.RaftMember;
+import io.whatnot.node.raft.ReplicaOptions;
+import io.whatnot.node.raft.elastic.ElasticHost;
+import io.whatnot.node.raft.elastic.Generation;
+import io.whatnot.node.raft.elastic.Host;
+import io.whatnot.node.raft.elastic.InstanceCalls;
+import io.whatnot.node.raft.elastic.Lineup;
+import io.whatnot.node.raft.elastic.MemberId;
+import io.whatnot.node.raft.elastic.Seat;
+import io.whatnot.node.raft.elastic.TemporaryFolder;
 import io.whatnot.node.raft.log.UsedFlag;
 import io.whatnot.node.raft.recovery.UnsafeRecoveryTool;
 import java.util.Arrays;
@@ -50,6 +60,15 @@ class ArchitectureTest {
     /** What a node uses of its log. */
     private static final Class<?>[] SHOWN = {
         NodeLog.class,
+        ReplicaOptions.class,
+        ElasticHost.class,
+        TemporaryFolder.class,
+        Host.class,
+        Seat.class,
+        InstanceCalls.class,
+        MemberId.class,
+        Generation.class,
+        Lineup.class,
         RaftLog.class,
         RaftLogOptions.class,
         RaftMember.class,
@@ -81,6 +100,8 @@ class ArchitectureTest {
                 .consideringOnlyDependenciesInLayers()
                 .layer("RaftLog")
                 .definedBy(belongToAnyOf(RaftLog.class))
+                .layer("elastic")
+                .definedBy("io.whatnot.node.raft.elastic..")
                 .layer("recovery")
                 .definedBy("io.whatnot.node.raft.recovery..")
                 .layer("membership")
@@ -95,6 +116,8 @@ class ArchitectureTest {
                 .definedBy("io.whatnot.node.raft.log..")
                 .whereLayer("RaftLog")
                 .mayNotBeAccessedByAnyLayer()
+                .whereLayer("elastic")
+                .mayNotBeAccessedByAnyLayer()
                 .whereLayer("recovery")
                 .mayOnlyBeAccessedByLayers("RaftLog")
                 .whereLayer("membership")
@@ -102,9 +125,9 @@ class ArchitectureTest {
                 .whereLayer("gossip")
                 .mayOnlyBeAccessedByLayers("RaftLog")
                 .whereLayer("jraft")
-                .mayOnlyBeAccessedByLayers("RaftLog", "membership")
+                .mayOnlyBeAccessedByLayers("RaftLog", "elastic", "membership")
                 .whereLayer("transport")
-                .mayOnlyBeAccessedByLayers("RaftLog", "recovery", "membership", "gossip", "jraft")
+                .mayOnlyBeAccessedByLayers("RaftLog", "recovery", "membership", "gossip", "jraft", "elastic")
                 .check(CLASSES);
     }
 
@@ -168,7 +191,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(
                                 "io.whatnot.core.engine..", "io.whatnot.core.protocol..", "io.whatnot.core.model..")
-                        .and(not(belongToAnyOf(ReplicatedLog.class))))
+                        .and(not(belongToAnyOf(ReplicatedLog.class, RecordKeeper.class))))
                 .check(CLASSES);
     }
 

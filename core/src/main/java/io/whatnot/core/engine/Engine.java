@@ -114,6 +114,8 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     private volatile @Nullable AuditTrail auditTrail;
     private volatile Observers observers = new Observers(counters, ObserverFault.NONE);
     private volatile long appliedIndex;
+    /** See {@link #hideUntil}; 0 if nothing is hidden. */
+    private volatile long hiddenUntilEpoch;
 
     /**
      * Creates an engine, which is idle until {@link #start} is called.
@@ -271,6 +273,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 .setCluster(options.clusterName)
                 .setClusterId(ClusterId.text(log.clusterId()))
                 .setLeader(leader)
+                .setWaitsFor(log.waitsFor())
                 .setRole(leader.getHere() ? "leader" : leader.getEndpoint().isEmpty() ? "no leader known" : "follower")
                 .setTerm(ticker.term())
                 .setAppliedIndex(appliedIndex)
@@ -326,10 +329,18 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
 
     /** A human-readable reason why this node cannot serve clients now; empty if it can. */
     public Optional<String> problem() {
+        boolean knowsLeader = !controlHub.leader().getEndpoint().isEmpty();
+        String waitsFor = log.waitsFor();
+        if (!knowsLeader && !waitsFor.isEmpty()) {
+            return Optional.of(waitsFor);
+        }
+        if (knowsLeader && !log.hasReplica()) {
+            return Optional.empty();
+        }
         if (!hasCaughtUp()) {
             return Optional.of("it has started and has not caught up with the other nodes yet");
         }
-        if (controlHub.leader().getEndpoint().isEmpty()) {
+        if (!knowsLeader) {
             return Optional.of("it knows no leader: too few nodes can reach each other, or they are electing one");
         }
         return machine.state().isRecovering()
@@ -359,6 +370,13 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         State state = machine.state();
         counters.count(Counter.ENTRIES_APPLIED);
         counters.add(Counter.REQUESTS_APPLIED, decoded.requests().size());
+        if (hiddenUntilEpoch != 0) {
+            if (state.epoch() >= hiddenUntilEpoch) {
+                hiddenUntilEpoch = 0;
+                skippedTo(index, state);
+            }
+            return;
+        }
         observers.tell(
                 Observer.WATCHES, index, applied, () -> watchHub.applied(applied), () -> watchHub.restored(state));
         // Before the answers, so that a client finds its own wait.
@@ -459,6 +477,14 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     }
 
     @Override
+    public void hideUntil(long epoch) {
+        if (machine.state().epoch() < epoch) {
+            hiddenUntilEpoch = epoch;
+            catchUp.undo();
+        }
+    }
+
+    @Override
     public boolean isServing() {
         return activation.isServing();
     }
@@ -516,6 +542,13 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         machine.restore(state);
         lastKnown.applied(index);
         appliedIndex = index;
+        if (hiddenUntilEpoch == 0) {
+            skippedTo(index, state);
+        }
+    }
+
+    /** Tells the observers of a state whose entries they have not seen. */
+    private void skippedTo(long index, State state) {
         observers.recover(Observer.WATCHES, index, () -> watchHub.restored(state));
         observers.recover(Observer.WAITS, index, () -> waits.skippedTo(state, !hasCaughtUp()));
         observers.recover(Observer.PUSHES, index, () -> controlHub.restored(state));

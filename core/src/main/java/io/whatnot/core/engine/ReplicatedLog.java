@@ -51,6 +51,16 @@ public interface ReplicatedLog extends AutoCloseable {
         return 0;
     }
 
+    /** False while this node keeps no copy of the log, and only shows clients the way to the members. */
+    default boolean hasReplica() {
+        return true;
+    }
+
+    /** Why this node has no cluster now, and what an operator can do; empty if the log has nothing to add. */
+    default String waitsFor() {
+        return "";
+    }
+
     /** Whether the log has room for more entries. If not, only priority requests should be appended. */
     boolean hasRoom();
 
@@ -311,6 +321,11 @@ public interface ReplicatedLog extends AutoCloseable {
         public Reforming(long longestTtlMillis) {
             this(longestTtlMillis, 0);
         }
+
+        /** The epoch that the leader of this term must have begun before it serves. */
+        public long epoch(long term) {
+            return firstRevision == 0 ? term : Revision.epochOf(firstRevision);
+        }
     }
 
     /** Receives notifications from the log. Called by one thread at a time; must not block. */
@@ -325,6 +340,12 @@ public interface ReplicatedLog extends AutoCloseable {
          *     before it serves clients
          */
         void leading(long term, @Nullable Reforming reforming);
+
+        /**
+         * This node is about to lead alone, with entries that may contradict lost ones. Unless it has begun that epoch,
+         * it shows clients nothing until it has. Called while no entries are applied.
+         */
+        default void hideUntil(long epoch) {}
 
         /** Whether this node may answer for the cluster. False for a leader that must still begin a new epoch. */
         boolean isServing();

@@ -6,6 +6,9 @@ import java.util.Map;
 
 /** The engine's log, and what the node around the engine asks of it. */
 public interface NodeLog extends ReplicatedLog {
+    /** This node's name for operators. */
+    String name();
+
     /** This node's role in one word, such as leader or follower. */
     String role();
 

@@ -234,6 +234,11 @@ public final class RaftLog implements NodeLog {
     // ---- used by the node
 
     @Override
+    public String name() {
+        return options.node();
+    }
+
+    @Override
     public String role() {
         return status.role(replica.node());
     }

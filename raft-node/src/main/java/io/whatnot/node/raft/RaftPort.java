@@ -70,7 +70,7 @@ public final class RaftPort implements AutoCloseable {
     }
 
     /** Runs the requests of other nodes that may block. */
-    Executor threads() {
+    public Executor threads() {
         return threads;
     }
 

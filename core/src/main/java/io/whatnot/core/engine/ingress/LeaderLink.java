@@ -74,6 +74,10 @@ public final class LeaderLink {
         }
     }
 
+    synchronized boolean knowsLeader() {
+        return leader != null;
+    }
+
     /** Forwards a request to the leader and passes the answer to {@code sink}. */
     void forward(long session, ByteString request, boolean isPriority, Answer.Sink sink) {
         LeaderStream to = current();

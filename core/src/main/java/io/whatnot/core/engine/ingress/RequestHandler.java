@@ -126,6 +126,8 @@ public final class RequestHandler {
             propose(decoded, command instanceof SessionCommand session ? ttlSharing.guard(session, sink) : sink);
         } else if (forwarded) {
             sink.answer(Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, "this node is no longer the leader"));
+        } else if (!link.knowsLeader() && !log.waitsFor().isEmpty()) {
+            sink.answer(Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, log.waitsFor()));
         } else {
             link.forward(decoded.request().session(), decoded.bytes(), decoded.isPriority(), sink);
         }

@@ -66,7 +66,7 @@ public final class LeaderActivation {
         this.term = term;
         State state = machine.state();
         long first = reforming == null ? 0 : reforming.firstRevision();
-        long epoch = first == 0 ? term : Revision.epochOf(first);
+        long epoch = reforming == null ? 0 : reforming.epoch(term);
         if (reforming == null || state.epoch() >= epoch) {
             epochToBegin = 0;
             storedTtl.whenStored(() -> serveIn(term));

@@ -30,6 +30,7 @@ public final class CatchUp {
     static final long WAIT_MILLIS_MAX = 5_000;
 
     private static final long ASK_AGAIN_MILLIS = 50;
+    private static final long WITHOUT_REPLICA_MILLIS = 500;
 
     private record Waiting(long minRevision, Consumer<State> reached, Runnable givenUp, long untilNanos)
             implements Comparable<Waiting> {
@@ -80,7 +81,8 @@ public final class CatchUp {
             @Override
             public void failed(String why) {
                 if (failed.compareAndSet(false, true)) {
-                    scheduler.schedule(ASK_AGAIN_MILLIS, CatchUp.this::start);
+                    scheduler.schedule(
+                            log.hasReplica() ? ASK_AGAIN_MILLIS : WITHOUT_REPLICA_MILLIS, CatchUp.this::start);
                 }
             }
         };
@@ -95,6 +97,11 @@ public final class CatchUp {
     public void done() {
         caughtUp = true;
         applied(machine.state());
+    }
+
+    /** Shows the state to nobody until {@link #done} is called again. */
+    public void undo() {
+        caughtUp = false;
     }
 
     public void close() {
@@ -114,7 +121,7 @@ public final class CatchUp {
         if (!has(minRevision)) {
             synchronized (this) {
                 if (!has(minRevision)) {
-                    if (waiting.size() >= WAITING_MAX) {
+                    if (waiting.size() >= WAITING_MAX || mayNeverCatchUp()) {
                         executor.execute(givenUp);
                         return;
                     }
@@ -129,6 +136,11 @@ public final class CatchUp {
         }
         State now = machine.state();
         executor.execute(() -> reached.accept(now));
+    }
+
+    /** Most instances of an elastic cluster never get a replica. Their clients must go to the members at once. */
+    private boolean mayNeverCatchUp() {
+        return !caughtUp && log.recordKeeper() != null;
     }
 
     private void giveUp() {
@@ -164,6 +176,16 @@ public final class CatchUp {
                 caughtUp
                         ? "this node has not applied revision " + minRevision + " within " + WAIT_MILLIS_MAX
                                 + " ms, or too many requests wait for it; ask another node"
-                        : "this node has started and has not caught up with the other nodes yet; ask another node");
+                        : whyBehind());
+    }
+
+    private String whyBehind() {
+        String waitsFor = log.waitsFor();
+        if (!waitsFor.isEmpty()) {
+            return waitsFor;
+        }
+        return log.hasReplica()
+                ? "this node has started and has not caught up with the other nodes yet; ask another node"
+                : "this instance keeps no copy of the data; ask a member of its cluster";
     }
 }

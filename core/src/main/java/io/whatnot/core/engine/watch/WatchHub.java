@@ -713,7 +713,7 @@ public final class WatchHub {
     private void refuse(WatchConnection connection, long id, Refused why) {
         counters.countRefusal(why.code());
         V1.Ended.Builder ended = V1.Ended.newBuilder().setWatch(id).setRefused(ResultCodec.encode(why));
-        if (why.code() == ErrorCode.COMPACTED) {
+        if (why.code() == ErrorCode.COMPACTED || why.code() == ErrorCode.UNAVAILABLE) {
             ended.addAllMembers(members); // a new client has not had a progress message yet
         }
         connection.send(V1.WatchReply.newBuilder().setEnded(ended).build());

@@ -1,5 +1,6 @@
 package io.whatnot.node.raft.elastic;
 
+import io.whatnot.core.engine.RecordKeeper;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -76,18 +77,12 @@ public interface Seat extends AutoCloseable {
     }
 
     /** What a seat needs of its instance. Called on any thread; no method blocks. */
-    interface Owner {
+    interface Owner extends RecordKeeper {
         /** The leader or the configuration has changed, or this seat has begun to serve. */
         void changed();
 
         /** The seat can't go on, and must be closed. */
         void failed(String why);
-
-        /** Completes with true once a later generation would wait this long; with false if that can't be ensured now. */
-        CompletableFuture<Boolean> keepTtl(long millis);
-
-        /** Completes with true once each later generation would begin its epoch above this revision. */
-        CompletableFuture<Boolean> keepRevision(long revision);
 
         /** Why this instance has no cluster now; empty if it has one. */
         String waitsFor();

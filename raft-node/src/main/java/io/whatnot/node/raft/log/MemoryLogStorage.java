@@ -9,10 +9,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JRaft's log in memory: a ring buffer of entries, with their total size. A configuration is saved to disk before its
- * entry is appended.
+ * JRaft's log in memory: a ring buffer of entries, with their total size. A configuration can be saved to disk before
+ * its entry is appended.
  */
-final class MemoryLogStorage implements SizedLogStorage {
+public class MemoryLogStorage implements SizedLogStorage {
     private final Predicate<Voters> configurations;
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
     private @Nullable LogEntry[] ring = new @Nullable LogEntry[1024];
@@ -21,7 +21,7 @@ final class MemoryLogStorage implements SizedLogStorage {
     private long bytes;
 
     /** @param configurations saves a configuration, and returns whether that succeeded */
-    MemoryLogStorage(Predicate<Voters> configurations) {
+    protected MemoryLogStorage(Predicate<Voters> configurations) {
         this.configurations = configurations;
     }
 

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.whatnot.node.raft.v1.ElasticMessages;
 import io.whatnot.node.raft.v1.RaftMessages;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -39,7 +40,9 @@ public final class RaftMessageCodec {
                     RaftMessages.WhoRequest.getDefaultInstance(),
                     RaftMessages.WhoResponse.getDefaultInstance(),
                     RaftMessages.ForceRequest.getDefaultInstance(),
-                    RaftMessages.ForceResponse.getDefaultInstance())
+                    RaftMessages.ForceResponse.getDefaultInstance(),
+                    ElasticMessages.InstanceRequest.getDefaultInstance(),
+                    ElasticMessages.InstanceResponse.getDefaultInstance())
             .collect(Collectors.toMap(RaftMessageCodec::type, Message::getParserForType));
 
     private RaftMessageCodec() {}

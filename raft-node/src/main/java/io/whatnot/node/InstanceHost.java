@@ -1,0 +1,122 @@
+package io.whatnot.node;
+
+import io.whatnot.core.model.AuditRecord;
+import io.whatnot.core.wire.TlsFiles;
+import io.whatnot.node.config.ConfigException;
+import io.whatnot.node.config.InstanceSettings;
+import io.whatnot.node.config.NodeConfig;
+import io.whatnot.node.raft.NodeLog;
+import io.whatnot.node.raft.ReplicaOptions;
+import io.whatnot.node.raft.elastic.ElasticHost;
+import io.whatnot.node.raft.elastic.Host;
+import io.whatnot.node.raft.elastic.InstanceCalls;
+import io.whatnot.node.raft.elastic.MemberId;
+import io.whatnot.node.raft.elastic.Seat;
+import io.whatnot.node.raft.elastic.TemporaryFolder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The host of an instance in an application. It has the temporary folder, and gives each seat a {@link WhatnotNode}. */
+final class InstanceHost implements Host {
+    private final NodeConfig config;
+    private final @Nullable Consumer<AuditRecord> audit;
+    private final int levelMax;
+    private final @Nullable TlsFiles tlsFiles;
+    private final ElasticHost host;
+    private volatile @Nullable WhatnotNode latest;
+
+    /**
+     * Checks the settings, and begins to listen for the other instances.
+     *
+     * @throws IllegalArgumentException if a setting is invalid
+     */
+    static InstanceHost open(Map<String, String> settings, @Nullable Consumer<AuditRecord> audit, int levelMax)
+            throws IOException {
+        Path folder = TemporaryFolder.createIn(InstanceSettings.parentFolder(settings));
+        try {
+            return new InstanceHost(read(settings, folder), audit, levelMax);
+        } catch (IOException | RuntimeException | Error e) {
+            TemporaryFolder.delete(folder);
+            throw e;
+        }
+    }
+
+    private static NodeConfig read(Map<String, String> settings, Path folder) {
+        try {
+            return InstanceSettings.read(settings, folder);
+        } catch (ConfigException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    private InstanceHost(NodeConfig config, @Nullable Consumer<AuditRecord> audit, int levelMax) throws IOException {
+        WhatnotNode.checkSurroundings(config);
+        this.config = config;
+        this.audit = audit;
+        this.levelMax = levelMax;
+        this.tlsFiles = WhatnotNode.tlsFiles(config);
+        ReplicaOptions options = new ReplicaOptions(
+                config.electionTimeoutMillis(),
+                config.electionDelayMillisMax(),
+                config.snapshotEntries(),
+                config.snapshotBytes(),
+                config.logBytesMax(),
+                config.digestEntries(),
+                levelMax);
+        try {
+            this.host = new ElasticHost(
+                    config.cluster(),
+                    config.self().client(),
+                    config.listenRaft(),
+                    WhatnotNode.transport(config, tlsFiles),
+                    options,
+                    config.data(),
+                    this::startNode);
+        } catch (IOException | RuntimeException | Error e) {
+            closeTlsFiles();
+            throw e;
+        }
+    }
+
+    private Runnable startNode(NodeLog log, Seat.Owner owner) throws IOException {
+        WhatnotNode node = WhatnotNode.ofSeat(config, audit, levelMax, log, owner);
+        latest = node;
+        return node::close;
+    }
+
+    NodeConfig config() {
+        return config;
+    }
+
+    /** The node of the latest seat, which may be closed. */
+    WhatnotNode node() {
+        return Objects.requireNonNull(latest, "no seat was opened");
+    }
+
+    @Override
+    public InstanceCalls calls() {
+        return host.calls();
+    }
+
+    @Override
+    public Seat open(MemberId id, Seat.Owner owner) throws IOException {
+        return host.open(id, owner);
+    }
+
+    @Override
+    public void close() {
+        host.close();
+        closeTlsFiles();
+        TemporaryFolder.delete(config.data());
+    }
+
+    private void closeTlsFiles() {
+        if (tlsFiles != null) {
+            tlsFiles.close();
+        }
+    }
+}

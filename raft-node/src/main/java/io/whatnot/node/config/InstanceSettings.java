@@ -1,0 +1,87 @@
+package io.whatnot.node.config;
+
+import io.whatnot.core.wire.Endpoints;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the settings of an elastic instance: those of a node, but with its own endpoint instead of a list of nodes. */
+public final class InstanceSettings {
+    private static final String ENDPOINT = "endpoint";
+    private static final int PORT_MAX = 65_535;
+
+    /** Only the checks of the configuration see this name. Each seat has its own. */
+    private static final String NAME = "instance";
+
+    private static final List<Setting> OF_OTHER_NODES = List.of(
+            Setting.NODE,
+            Setting.NODES,
+            Setting.JOIN,
+            Setting.GOSSIP_SEEDS,
+            Setting.GOSSIP_VOTERS,
+            Setting.AUTOPILOT_DEAD);
+
+    private InstanceSettings() {}
+
+    /** The folder in which the instance creates its own: the setting {@code data}, or the JVM's temporary folder. */
+    public static Path parentFolder(Map<String, String> settings) {
+        String data = settings.getOrDefault(Setting.DATA.key(), "").strip();
+        return Path.of(data.isEmpty() ? System.getProperty("java.io.tmpdir") : data);
+    }
+
+    /**
+     * Returns the configuration for each of the instance's seats.
+     *
+     * @param folder the instance's own
+     * @throws ConfigException if a setting is invalid, or is not for an elastic instance
+     */
+    public static NodeConfig read(Map<String, String> settings, Path folder) throws ConfigException {
+        Map<String, String> ofNode = new LinkedHashMap<>(settings);
+        String given = Objects.requireNonNullElse(ofNode.remove(ENDPOINT), "").strip();
+        List<String> problems = new ArrayList<>();
+        String wrong = problemOf(given);
+        if (wrong != null) {
+            problems.add("this instance's address is invalid: " + wrong
+                    + ". Set WHATNOT_ADDRESS to host:port, where the other instances can reach it");
+        }
+        for (Setting setting : OF_OTHER_NODES) {
+            if (settings.containsKey(setting.key())) {
+                problems.add("setting " + setting.key()
+                        + " is not for an elastic cluster, which finds and names its members itself; remove it");
+            }
+        }
+        if (!settings.getOrDefault(Setting.LOG.key(), "memory").strip().equals("memory")) {
+            problems.add(
+                    "setting raft.log is \"" + settings.get(Setting.LOG.key())
+                            + "\", but an elastic instance keeps its log in memory; remove it, or use withRaft for nodes with disks");
+        }
+        if (!problems.isEmpty()) {
+            throw new ConfigException(problems);
+        }
+        String endpoint = Endpoints.checked(given);
+        ofNode.put(Setting.NODE.key(), NAME);
+        ofNode.put(
+                Setting.NODES.key(),
+                NAME + "=" + endpoint + "/" + Endpoints.host(endpoint) + ":" + (Endpoints.port(endpoint) + 1));
+        ofNode.put(Setting.DATA.key(), folder.toString());
+        ofNode.put(Setting.LOG.key(), "memory");
+        return ConfigReader.read(ofNode);
+    }
+
+    private static @Nullable String problemOf(String endpoint) {
+        String problem = Endpoints.problem(endpoint);
+        if (problem != null) {
+            return problem;
+        }
+        if (Endpoints.port(endpoint) == PORT_MAX) {
+            return "\"" + endpoint + "\" has the last port, but an instance needs the next one too";
+        }
+        return Endpoints.host(Endpoints.checked(endpoint)).matches("0\\.0\\.0\\.0|\\[[0:]+]")
+                ? "\"" + endpoint + "\" stands for all addresses of this machine, so nobody can connect to it"
+                : null;
+    }
+}

@@ -1,0 +1,117 @@
+package io.whatnot.node.raft.elastic;
+
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.google.protobuf.Message;
+import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.state.State;
+import io.whatnot.node.raft.ReplicaRules;
+import io.whatnot.node.raft.log.RaftMetadata.Voters;
+import io.whatnot.node.raft.transport.RaftStream;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** The rules for an elastic member in one generation. It forgets nothing, so Raft's own rules for votes are enough. */
+final class GenerationRules implements ReplicaRules {
+    private final MemberId id;
+    private final String self;
+    private final ReplicatedLog.Reforming epoch;
+    private final MemoryStore store;
+    private final Runnable changed;
+    /** Used only by the apply thread. */
+    private boolean hasEpoch;
+
+    /** @param changed told when the leader has changed, or the epoch has begun */
+    GenerationRules(MemberId id, Generation generation, MemoryStore store, Runnable changed) {
+        this.id = id;
+        this.self = MemberNames.of(id);
+        this.epoch = epochOf(generation);
+        this.store = store;
+        this.changed = changed;
+    }
+
+    static ReplicatedLog.Reforming epochOf(Generation generation) {
+        return new ReplicatedLog.Reforming(generation.recoveryMillis(), generation.firstRevision());
+    }
+
+    @Override
+    public String self() {
+        return self;
+    }
+
+    @Override
+    public String name() {
+        return id.toString();
+    }
+
+    @Override
+    public List<String> members() {
+        return store.storage().configuration().members();
+    }
+
+    @Override
+    public List<String> voters() {
+        return store.storage().configuration().all();
+    }
+
+    @Override
+    public String clientEndpoint(String member) {
+        return MemberNames.parse(member).endpoint();
+    }
+
+    @Override
+    public String describe(String member) {
+        return MemberNames.parse(member).toString();
+    }
+
+    @Override
+    public long term() {
+        return store.metadata().getTerm();
+    }
+
+    @Override
+    public boolean mayStand() {
+        return true;
+    }
+
+    @Override
+    public Message vote(RequestVoteRequest request, Supplier<Message> byRaft) {
+        return byRaft.get();
+    }
+
+    @Override
+    public RaftStream.ResponseHandler standing(String voter, long term, RaftStream.ResponseHandler answer) {
+        return answer;
+    }
+
+    /** The first leader of a generation may have died before it began the epoch, so each leader is told. */
+    @Override
+    public ReplicatedLog.Reforming won(long term) {
+        return epoch;
+    }
+
+    @Override
+    public boolean serves(State state) {
+        return state.epoch() >= epoch.epoch(term());
+    }
+
+    @Override
+    public void leaderChanged() {
+        changed.run();
+    }
+
+    @Override
+    public void restoring(Voters configuration) {
+        store.storage().noteSnapshot(configuration);
+    }
+
+    @Override
+    public void changed(State state) {
+        if (!hasEpoch && serves(state)) {
+            hasEpoch = true;
+            changed.run();
+        }
+    }
+
+    @Override
+    public void applied() {}
+}

@@ -1,0 +1,43 @@
+package io.whatnot.node.raft.elastic;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The folder of an instance. Only its user can read it. */
+public final class TemporaryFolder {
+    private static final Logger LOG = LoggerFactory.getLogger(TemporaryFolder.class);
+
+    private TemporaryFolder() {}
+
+    /** Creates a folder with a new name. */
+    public static Path createIn(Path parent) throws IOException {
+        try {
+            if (!Files.isDirectory(parent)) {
+                Files.createDirectories(parent);
+            }
+            return Files.createTempDirectory(parent, "whatnot-");
+        } catch (IOException e) {
+            throw new IOException(
+                    "an instance needs a temporary folder for snapshots, but can't create one in " + parent + " (" + e
+                            + "). Make that folder writable, in Kubernetes by an emptyDir volume, or name another one"
+                            + " by the node setting \"data\"",
+                    e);
+        }
+    }
+
+    /** Deletes a folder and its content, if it exists. A failure is only logged. */
+    public static void delete(Path folder) {
+        try {
+            if (Files.exists(folder)) {
+                MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+            }
+        } catch (IOException e) {
+            LOG.warn("the temporary folder {} can't be deleted: {}", folder, e.toString());
+        }
+    }
+}
