@@ -17,8 +17,10 @@ import io.whatnot.node.access.NodeHosts;
 import io.whatnot.node.access.RememberedUsers;
 import io.whatnot.node.config.NodeConfig;
 import io.whatnot.node.http.AdminServer;
+import io.whatnot.node.net.GrowingPool;
 import io.whatnot.node.net.NodeTransport;
 import io.whatnot.node.net.PeerChannels;
+import io.whatnot.node.net.PeerLoops;
 import io.whatnot.node.net.TlsLibrary;
 import io.whatnot.node.raft.FatalError;
 import io.whatnot.node.raft.NodeLog;
@@ -36,10 +38,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +49,7 @@ import org.slf4j.LoggerFactory;
 public final class WhatnotNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WhatnotNode.class);
 
-    /** File descriptors for jars, the log and other nodes. Each core also adds eight event loops, with up to three each. */
+    /** File descriptors for jars, the log and other nodes. Each core also adds up to eight event loops, with up to three each. */
     private static final int DESCRIPTORS_BESIDES =
             150 + 24 * Runtime.getRuntime().availableProcessors();
 
@@ -59,9 +58,10 @@ public final class WhatnotNode implements AutoCloseable {
 
     private final NodeConfig config;
     private final SystemScheduler scheduler = new SystemScheduler("whatnot-ticker");
-    private final ExecutorService reads = threads(2, "whatnot-reads-");
-    private final ExecutorService watches = threads(1, "whatnot-watches-");
-    private final ExecutorService queueSteps = threads(1, "whatnot-queue-log-");
+    private final PeerLoops peerLoops = new PeerLoops();
+    private final ExecutorService reads = new GrowingPool("whatnot-reads", 1, 2);
+    private final ExecutorService watches = new GrowingPool("whatnot-watches", 1, 1);
+    private final @Nullable ExecutorService queueSteps;
     private final @Nullable TlsFiles tlsFiles;
     private final GrpcWire peers;
     private final NodeLog log;
@@ -84,6 +84,7 @@ public final class WhatnotNode implements AutoCloseable {
             Seat.@Nullable Owner instance)
             throws IOException {
         this.config = config;
+        this.queueSteps = config.queueLog() ? new GrowingPool("whatnot-queue-log", 1, 1) : null;
         Deque<Runnable> opened = new ArrayDeque<>(); // the latest first
         opened.push(this::stopThreads);
         try {
@@ -93,7 +94,9 @@ public final class WhatnotNode implements AutoCloseable {
             }
             NodeTransport transport = transport(config, tlsFiles);
             this.peers = GrpcWire.checked(
-                    endpoint -> PeerChannels.open(endpoint, transport.toNodes()), PeerChannels::callingLoop, scheduler);
+                    endpoint -> PeerChannels.open(endpoint, transport.toNodes(), peerLoops),
+                    PeerChannels::callingLoop,
+                    scheduler);
             opened.push(peers::close);
             this.log = opener.open(transport);
             opened.push(log::close);
@@ -106,7 +109,7 @@ public final class WhatnotNode implements AutoCloseable {
                     watches,
                     peers);
             ServiceLoader.load(Tracing.class).findFirst().ifPresent(engine::trace);
-            if (config.queueLog()) {
+            if (queueSteps != null) {
                 engine.logQueues(new QueueLog(queueSteps, LoggerFactory.getLogger("whatnot.queue")::info));
             }
             if (config.access() != null && !log.hasCluster()) {
@@ -427,30 +430,9 @@ public final class WhatnotNode implements AutoCloseable {
         scheduler.close();
         reads.shutdown();
         watches.shutdown();
-        queueSteps.shutdown();
-    }
-
-    /** Starts all threads at once, so that the pool still works if the machine later runs out of threads. */
-    private static ExecutorService threads(int count, String prefix) {
-        AtomicInteger started = new AtomicInteger();
-        ThreadPoolExecutor executor =
-                new ThreadPoolExecutor(count, count, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, prefix + started.incrementAndGet());
-                    thread.setDaemon(true);
-                    return thread;
-                }) {
-                    @Override
-                    public void execute(Runnable task) {
-                        super.execute(() -> {
-                            try {
-                                task.run();
-                            } catch (Throwable e) { // keep the thread: creating a new one may fail
-                                LOG.error("a task of {} failed", prefix, e);
-                            }
-                        });
-                    }
-                };
-        executor.prestartAllCoreThreads();
-        return executor;
+        if (queueSteps != null) {
+            queueSteps.shutdown();
+        }
+        peerLoops.close();
     }
 }

@@ -8,7 +8,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -49,18 +48,24 @@ public final class BoundedListener implements AutoCloseable {
     private final AtomicLong warnNanos = new AtomicLong(System.nanoTime() - WARN_NANOS);
     private final Sockets sockets;
     private final ChannelFactory<ServerChannel> serverChannels = this::serverChannel;
-    private final EventLoopGroup acceptors;
-    private final EventLoopGroup workers;
+    private final EventLoopGroup loops;
+    private final Runnable releaseLoops;
 
     /**
-     * Creates the event loops for a gRPC server. It does not bind a port.
+     * Creates the event loops for the gRPC server of clients. It does not bind a port.
      *
-     * @param whose whose connections these are, for logs and threads' names
      * @param connectionsMax the most connections at once
      * @param refused called for each connection that is over the limit
      */
-    public static BoundedListener forGrpc(String whose, int connectionsMax, Runnable refused) {
-        return new BoundedListener(whose, Sockets.available(), connectionsMax, connectionsMax, refused);
+    public static BoundedListener forClients(int connectionsMax, Runnable refused) {
+        return withOwnLoops("clients", Sockets.available(), connectionsMax, connectionsMax, refused);
+    }
+
+    /** The same for the server of other nodes, which runs on the {@link PeerLoops}. */
+    public static BoundedListener forNodes(int connectionsMax) {
+        PeerLoops loops = new PeerLoops();
+        return new BoundedListener(
+                "nodes", Sockets.available(), loops.group(), loops::close, connectionsMax, connectionsMax, () -> {});
     }
 
     /**
@@ -70,26 +75,40 @@ public final class BoundedListener implements AutoCloseable {
      * @param connectionsMaxOfAddress the most connections from one address
      */
     public static BoundedListener forHttp(int connectionsMax, int connectionsMaxOfAddress) {
-        return new BoundedListener("http", Sockets.JDK, connectionsMax, connectionsMaxOfAddress, () -> {});
+        return withOwnLoops("http", Sockets.JDK, connectionsMax, connectionsMaxOfAddress, () -> {});
+    }
+
+    private static BoundedListener withOwnLoops(
+            String whose, Sockets sockets, int connectionsMax, int connectionsMaxOfAddress, Runnable refused) {
+        int count = Math.max(2, Runtime.getRuntime().availableProcessors());
+        EventLoopGroup loops = sockets.eventLoops(count, "whatnot-" + whose + "-io");
+        Runnable release = () -> loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        return new BoundedListener(whose, sockets, loops, release, connectionsMax, connectionsMaxOfAddress, refused);
     }
 
     private BoundedListener(
-            String whose, Sockets sockets, int connectionsMax, int connectionsMaxOfAddress, Runnable refused) {
+            String whose,
+            Sockets sockets,
+            EventLoopGroup loops,
+            Runnable releaseLoops,
+            int connectionsMax,
+            int connectionsMaxOfAddress,
+            Runnable refused) {
         this.whose = whose;
         this.sockets = sockets;
         this.connectionsMaxOfAddress = connectionsMaxOfAddress;
         this.connectionsMax = connectionsMax;
         this.refused = refused;
-        this.acceptors = sockets.eventLoops(1, new DefaultThreadFactory("whatnot-" + whose + "-accept", true));
-        this.workers = sockets.eventLoops(0, new DefaultThreadFactory("whatnot-" + whose + "-io", true));
+        this.loops = loops;
+        this.releaseLoops = releaseLoops;
     }
 
     /** Makes a gRPC server use this listener and ping idle connections. */
     public NettyServerBuilder listen(NettyServerBuilder server) {
         handshakes = new FailedHandshakes(whose);
         return server.channelFactory(serverChannels)
-                .bossEventLoopGroup(acceptors)
-                .workerEventLoopGroup(workers)
+                .bossEventLoopGroup(loops)
+                .workerEventLoopGroup(loops)
                 .handshakeTimeout(HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS)
                 .permitKeepAliveTime(1, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
@@ -99,7 +118,7 @@ public final class BoundedListener implements AutoCloseable {
 
     /** A Netty server that uses this listener, for protocols other than gRPC. */
     public ServerBootstrap bootstrap() {
-        return new ServerBootstrap().channelFactory(serverChannels).group(acceptors, workers);
+        return new ServerBootstrap().channelFactory(serverChannels).group(loops);
     }
 
     /** How many connections there are. */
@@ -115,11 +134,11 @@ public final class BoundedListener implements AutoCloseable {
         }
     }
 
-    /** Stops the threads. Call it after the server is closed. */
+    /** Closes the remaining connections, and releases the event loops. Call it after the server is closed. */
     @Override
     public void close() {
-        acceptors.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-        workers.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        channels.values().forEach(Channel::close);
+        releaseLoops.run();
     }
 
     /** Whether the limits allow this connection. */

@@ -4,6 +4,8 @@ import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.socket.SocketChannel;
 import io.netty.util.internal.ThreadExecutorMap;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.NodeChannel;
@@ -27,14 +29,26 @@ public final class PeerChannels {
 
     /** Opens a channel to {@code host:port} with the given credentials. Callbacks run on its event loop. */
     public static ManagedChannel open(String endpoint, ChannelCredentials credentials) {
+        return builder(endpoint, credentials).build();
+    }
+
+    /** The same on the event loops of a node, instead of gRPC's own. */
+    public static ManagedChannel open(String endpoint, ChannelCredentials credentials, PeerLoops loops) {
+        ChannelFactory<SocketChannel> sockets = Sockets.available()::channel;
+        return builder(endpoint, credentials)
+                .eventLoopGroup(loops.group())
+                .channelFactory(sockets)
+                .build();
+    }
+
+    private static NettyChannelBuilder builder(String endpoint, ChannelCredentials credentials) {
         return NettyChannelBuilder.forTarget(Endpoints.target(endpoint), credentials)
                 .maxInboundMessageSize(FRAME_BYTES_MAX)
                 .flowControlWindow(WINDOW_BYTES)
                 .keepAliveTime(NodeChannel.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(NodeChannel.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveWithoutCalls(true)
-                .directExecutor()
-                .build();
+                .directExecutor();
     }
 
     /** The event loop that the current thread belongs to; null if it belongs to none. */

@@ -5,19 +5,22 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * The implementation of a node's server sockets. Netty's native one needs fewer system calls, but exists only for Linux, and is an optional dependency.
- * gRPC makes the same choice for connections to other nodes.
+ * The implementation of a node's sockets. Netty's native one needs fewer system calls, but exists only for Linux, and is an optional dependency.
  */
 @SuppressWarnings("deprecation") // Spring Boot 3 brings Netty 4.1, which has only these classes of event loops
 enum Sockets {
     JDK {
         @Override
-        EventLoopGroup eventLoops(int count, ThreadFactory threads) {
+        EventLoopGroup group(int count, ThreadFactory threads) {
             return new NioEventLoopGroup(count, threads);
         }
 
@@ -25,16 +28,26 @@ enum Sockets {
         ServerChannel serverChannel() {
             return new NioServerSocketChannel();
         }
+
+        @Override
+        SocketChannel channel() {
+            return new NioSocketChannel();
+        }
     },
     EPOLL {
         @Override
-        EventLoopGroup eventLoops(int count, ThreadFactory threads) {
+        EventLoopGroup group(int count, ThreadFactory threads) {
             return new EpollEventLoopGroup(count, threads);
         }
 
         @Override
         ServerChannel serverChannel() {
             return new EpollServerSocketChannel();
+        }
+
+        @Override
+        SocketChannel channel() {
+            return new EpollSocketChannel();
         }
     };
 
@@ -47,8 +60,15 @@ enum Sockets {
         }
     }
 
-    /** Creates event loops; a count of 0 means two for each core. */
-    abstract EventLoopGroup eventLoops(int count, ThreadFactory threads);
+    /** Creates this many event loops, unless the user has set Netty's property. Each starts its thread when needed. */
+    EventLoopGroup eventLoops(int count, String name) {
+        boolean isSet = System.getProperty("io.netty.eventLoopThreads") != null;
+        return group(isSet ? 0 : count, new DefaultThreadFactory(name, true));
+    }
+
+    abstract EventLoopGroup group(int count, ThreadFactory threads);
 
     abstract ServerChannel serverChannel();
+
+    abstract SocketChannel channel();
 }

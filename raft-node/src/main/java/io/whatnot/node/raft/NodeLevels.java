@@ -7,7 +7,6 @@ import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import io.whatnot.core.engine.ReplicatedLog.Memory;
 import io.whatnot.core.engine.ReplicatedLog.NodeLevel;
-import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.v1.RaftMessages.LevelRequest;
 import io.whatnot.node.raft.v1.RaftMessages.LevelResponse;
@@ -36,7 +35,6 @@ final class NodeLevels implements RpcProcessor<LevelRequest> {
     private final Supplier<List<PeerId>> others;
     private final RaftRpcClient client;
     private final Supplier<UsersOfNode> users;
-    private final SystemScheduler scheduler = new SystemScheduler("whatnot-levels");
 
     NodeLevels(
             String name,
@@ -78,7 +76,7 @@ final class NodeLevels implements RpcProcessor<LevelRequest> {
             if (level.isKnown() || time == TIMES) {
                 asked.complete(level);
             } else {
-                scheduler.schedule(PAUSE_MILLIS, () -> ask(peer, time + 1, asked));
+                client.timers().schedule(PAUSE_MILLIS, () -> ask(peer, time + 1, asked));
             }
         };
         String node = "the node at " + peer.getEndpoint();
@@ -92,11 +90,6 @@ final class NodeLevels implements RpcProcessor<LevelRequest> {
         } catch (RemotingException e) {
             answered.accept(NodeLevel.unknown(node, String.valueOf(e.getMessage())));
         }
-    }
-
-    /** Stops retrying. */
-    void close() {
-        scheduler.close();
     }
 
     private static NodeLevel level(String node, @Nullable Object response, @Nullable Throwable failure) {

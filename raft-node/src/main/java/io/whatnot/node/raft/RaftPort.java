@@ -3,6 +3,7 @@ package io.whatnot.node.raft;
 import com.google.common.base.Throwables;
 import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.core.wire.Endpoints;
+import io.whatnot.node.net.GrowingPool;
 import io.whatnot.node.net.NodeTransport;
 import io.whatnot.node.raft.transport.FirstReleaseGuard;
 import io.whatnot.node.raft.transport.RaftNodeOptions;
@@ -12,19 +13,20 @@ import io.whatnot.node.raft.transport.VoteInterceptor;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A node's port for the other nodes, and what it needs to call theirs. It can outlive a {@link Replica}. */
 public final class RaftPort implements AutoCloseable {
-    private static final int RPC_THREADS = 8;
+    /** The installation of a snapshot keeps one thread until it ends. */
+    private static final int RPC_THREADS_MIN = 2;
+
+    private static final int RPC_THREADS_MAX = 8;
 
     private final String cluster;
     private final String listen;
     private final NodeTransport transport;
-    private final ExecutorService threads =
-            Executors.newFixedThreadPool(RPC_THREADS, Threads.named("whatnot-raft-rpc-"));
+    private final ExecutorService threads = new GrowingPool("whatnot-raft-rpc", RPC_THREADS_MIN, RPC_THREADS_MAX);
     private final SystemScheduler scheduler = new SystemScheduler("whatnot-raft-peers");
     private final RaftRpcServer server;
     private @Nullable FirstReleaseGuard guard;

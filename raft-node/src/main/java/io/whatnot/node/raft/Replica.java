@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.state.State;
+import io.whatnot.core.time.Scheduler;
 import io.whatnot.node.raft.jraft.EarlyElection;
 import io.whatnot.node.raft.jraft.JRaftFollower;
 import io.whatnot.node.raft.jraft.JRaftNodes;
@@ -53,6 +54,7 @@ public final class Replica implements AutoCloseable {
     private final ReplicaDigests digests;
     private final UserLists users;
     private final NodeLevels levels;
+    private final Scheduler timers;
     private final List<RpcProcessor<?>> processors;
     private volatile ReplicatedLog.@Nullable Listener listener;
     private volatile @Nullable LogStateMachine machine;
@@ -94,6 +96,7 @@ public final class Replica implements AutoCloseable {
                     fatal.stop(why);
                 });
         this.users = new UserLists(rules.self(), rules::keepersOfUsers, () -> listener, peers);
+        this.timers = peers.timers();
         this.levels = new NodeLevels(
                 rules.name(), options.levelMax(), heap, this::coveredRevision, this::others, peers, users::own);
         RaftRpcServer server = port.server();
@@ -179,7 +182,6 @@ public final class Replica implements AutoCloseable {
     @Override
     public void close() {
         stopping = true;
-        levels.close();
         Node running = node;
         if (running != null) {
             JRaftNodes.stop(running);
@@ -218,7 +220,7 @@ public final class Replica implements AutoCloseable {
             callback.failed("this node is the leader, but has not begun its epoch yet");
             return;
         }
-        ReadIndexCall call = new ReadIndexCall(callback);
+        ReadIndexCall call = new ReadIndexCall(callback, timers);
         try {
             running.readIndex(new byte[0], call);
         } catch (IllegalStateException e) {

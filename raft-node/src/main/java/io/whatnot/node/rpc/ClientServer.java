@@ -73,7 +73,7 @@ public final class ClientServer implements AutoCloseable {
             Gatekeeper gatekeeper,
             Supplier<V1.StatusReply> status)
             throws IOException {
-        listener = BoundedListener.forGrpc("clients", limits.connectionsMax, engine::connectionRefused);
+        listener = BoundedListener.forClients(limits.connectionsMax, engine::connectionRefused);
         NettyServerBuilder builder = listener.listen(NettyServerBuilder.forAddress(address, credentials))
                 .directExecutor()
                 .maxInboundMessageSize(FRAME_BYTES_MAX)

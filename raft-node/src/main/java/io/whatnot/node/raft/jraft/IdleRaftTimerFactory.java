@@ -2,7 +2,6 @@ package io.whatnot.node.raft.jraft;
 
 import com.alipay.sofa.jraft.util.SPI;
 import com.alipay.sofa.jraft.util.timer.DefaultRaftTimerFactory;
-import com.alipay.sofa.jraft.util.timer.DefaultTimer;
 import com.alipay.sofa.jraft.util.timer.Timeout;
 import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
@@ -48,7 +47,7 @@ public final class IdleRaftTimerFactory extends DefaultRaftTimerFactory {
     }
 
     private static Timer patient(String name) {
-        Timer thread = new DefaultTimer(1, name);
+        Timer thread = new TimerThread(name);
         Scheduler scheduler = new Scheduler() {
             @Override
             public long nanoTime() {
@@ -65,6 +64,6 @@ public final class IdleRaftTimerFactory extends DefaultRaftTimerFactory {
 
     @Override
     public Timer createTimer(String name) {
-        return new DefaultTimer(1, name);
+        return new TimerThread(name);
     }
 }

@@ -94,8 +94,6 @@ public final class JRaftGlobals {
                 atLastStop.add(() -> letThreadsEnd("util.ThreadPoolsFactory$GlobalThreadPoolHolder", "INSTANCE"));
                 atLastStop.add(
                         () -> letThreadsEnd("util.ThreadPoolsFactory$InternalClosureExecutorHolder", "INSTANCE"));
-                atLastStop.add(() ->
-                        letThreadsEnd("closure.ReadIndexClosure$TimeoutScanner", "TIMER", "scheduledExecutorService"));
                 makeAll(atLastStop);
             }
         }

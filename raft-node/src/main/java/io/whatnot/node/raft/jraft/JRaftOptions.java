@@ -23,7 +23,10 @@ public final class JRaftOptions {
         nodeOptions.setElectionTimeoutMs(electionTimeoutMillis);
         nodeOptions.setSnapshotIntervalSecs(0); // by size, not by time
         nodeOptions.setDisableCli(true);
-        nodeOptions.setTimerPoolSize(2);
+        // These threads time the heartbeats. One may wait for a replicator that reads the disk.
+        nodeOptions.setTimerPoolSize(store.isOnDisk() ? 2 : 1);
+        // JRaft uses a third of this number, for the answers that are not about appends.
+        nodeOptions.setRpcProcessorThreadPoolSize(3);
         nodeOptions.setRpcDefaultTimeout(2_000);
         nodeOptions.setLogUri(store.volatileFolder().toString());
         nodeOptions.setRaftMetaUri(store.volatileFolder().toString());

@@ -3,26 +3,37 @@ package io.whatnot.node.raft.jraft;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import io.whatnot.core.engine.ReplicatedLog.ReadIndexCallback;
+import io.whatnot.core.time.Scheduler;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Passes JRaft's answer to a read index request on, once: a node that is stopping may both answer and throw.
  *
- * <p>JRaft's timer keeps this object for 2 s, even after the answer. So it drops its callback at once. Otherwise all
- * reads of the last 2 s would stay in memory, and cause long pauses of the garbage collector.
+ * <p>It has its own time-out. JRaft's needs a thread, and keeps each call for the whole time, even after its answer.
  */
 public final class ReadIndexCall extends ReadIndexClosure {
-    private final AtomicReference<@Nullable ReadIndexCallback> unanswered;
+    /** JRaft's property, and its default. */
+    private static final long TIMEOUT_MILLIS = Long.getLong("jraft.read-index.timeout", 2_000);
 
-    public ReadIndexCall(ReadIndexCallback callback) {
+    private static final long NO_TIMEOUT = -1;
+
+    private final AtomicReference<@Nullable ReadIndexCallback> unanswered;
+    private final Scheduler.Timer timeout;
+
+    public ReadIndexCall(ReadIndexCallback callback, Scheduler timers) {
+        super(NO_TIMEOUT);
         this.unanswered = new AtomicReference<>(callback);
+        this.timeout = TIMEOUT_MILLIS < 0
+                ? () -> {}
+                : timers.schedule(TIMEOUT_MILLIS, () -> tell("read-index request timeout"));
     }
 
     @Override
     public void run(Status status, long index, byte[] context) {
+        timeout.cancel();
         if (!status.isOk()) {
-            fail(status.getErrorMsg());
+            tell(status.getErrorMsg());
             return;
         }
         ReadIndexCallback callback = unanswered.getAndSet(null);
@@ -32,6 +43,11 @@ public final class ReadIndexCall extends ReadIndexClosure {
     }
 
     public void fail(String why) {
+        timeout.cancel();
+        tell(why);
+    }
+
+    private void tell(String why) {
         ReadIndexCallback callback = unanswered.getAndSet(null);
         if (callback != null) {
             callback.failed(why);

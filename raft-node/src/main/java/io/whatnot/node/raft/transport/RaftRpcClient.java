@@ -16,9 +16,9 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.whatnot.core.time.Scheduler;
-import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.core.wire.NodeChannel;
 import io.whatnot.node.net.PeerChannels;
+import io.whatnot.node.net.PeerLoops;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +41,7 @@ public final class RaftRpcClient implements RpcClient {
     private final Map<String, NodeChannel> channels = new ConcurrentHashMap<>();
 
     private final Map<String, RaftStream> streams = new ConcurrentHashMap<>();
-    private final SystemScheduler scheduler = new SystemScheduler("whatnot-raft-timeouts");
+    private final PeerLoops loops = new PeerLoops();
     /** The time of the next check for expired requests. Valid only while the timer is set. */
     private long nextSweepNanos;
 
@@ -51,6 +51,11 @@ public final class RaftRpcClient implements RpcClient {
 
     public void configure(RaftNodeOptions options) {
         this.options = options;
+    }
+
+    /** Runs short tasks on an event loop, until this client is shut down. */
+    public Scheduler timers() {
+        return loops;
     }
 
     @Override
@@ -63,7 +68,7 @@ public final class RaftRpcClient implements RpcClient {
         stopped = true;
         streams.values().forEach(stream -> stream.fail("this node is stopping"));
         channels.values().forEach(NodeChannel::close);
-        scheduler.close();
+        loops.close();
     }
 
     /** Returns true until shutdown, as streams open on demand. On false, JRaft would wait for a ping before sending. */
@@ -150,7 +155,7 @@ public final class RaftRpcClient implements RpcClient {
     }
 
     private void send(RaftStream stream, Message message, RaftStream.ResponseHandler answer, long timeoutMillis) {
-        long deadlineNanos = scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        long deadlineNanos = loops.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         stream.send(message, answer, deadlineNanos);
         sweepAt(deadlineNanos);
     }
@@ -201,15 +206,14 @@ public final class RaftRpcClient implements RpcClient {
             sweep.cancel();
         }
         nextSweepNanos = nanos;
-        sweep = scheduler.schedule(
-                Math.max(0, TimeUnit.NANOSECONDS.toMillis(nanos - scheduler.nanoTime())) + 1, this::sweep);
+        sweep = loops.schedule(Math.max(0, TimeUnit.NANOSECONDS.toMillis(nanos - loops.nanoTime())) + 1, this::sweep);
     }
 
     private void sweep() {
         synchronized (this) {
             sweep = null;
         }
-        long now = scheduler.nanoTime();
+        long now = loops.nanoTime();
         long left = streams.values().stream()
                 .mapToLong(stream -> stream.expire(now))
                 .min()
@@ -270,7 +274,7 @@ public final class RaftRpcClient implements RpcClient {
             NodeChannel channel = channels.computeIfAbsent(
                     connection,
                     absent -> NodeChannel.checked(
-                            () -> PeerChannels.open(endpoint, mine.credentials()), scheduler, this::suspectAll));
+                            () -> PeerChannels.open(endpoint, mine.credentials(), loops), loops, this::suspectAll));
             if (stopped) { // shutdown() may have missed the channel
                 channel.close();
             }

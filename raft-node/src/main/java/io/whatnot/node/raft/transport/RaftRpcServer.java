@@ -23,8 +23,8 @@ import io.whatnot.core.wire.GrpcStreams;
 import io.whatnot.core.wire.Outbox;
 import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.node.net.BoundedListener;
+import io.whatnot.node.net.GrowingPool;
 import io.whatnot.node.net.PeerChannels;
-import io.whatnot.node.raft.Threads;
 import io.whatnot.node.raft.v1.RaftGrpc;
 import io.whatnot.node.raft.v1.RaftMessages;
 import java.io.IOException;
@@ -35,7 +35,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -78,8 +77,7 @@ public final class RaftRpcServer implements RpcServer {
     private final ServerCredentials credentials;
     private final Executor executor;
     /** Dedicated threads for heartbeats and votes, so that these are answered while all other threads are busy. */
-    private final ExecutorService votes =
-            Executors.newFixedThreadPool(VOTE_THREADS, Threads.named("whatnot-raft-votes-"));
+    private final ExecutorService votes = new GrowingPool("whatnot-raft-votes", 1, VOTE_THREADS);
 
     /**
      * Held while entries are passed to JRaft, which numbers appends on arrival and needs one thread at a time. A
@@ -145,7 +143,7 @@ public final class RaftRpcServer implements RpcServer {
      *
      * @throws IOException if it can't, usually because the port is taken */
     public void listen() throws IOException {
-        BoundedListener bounded = BoundedListener.forGrpc("nodes", CONNECTIONS_MAX, () -> {});
+        BoundedListener bounded = BoundedListener.forNodes(CONNECTIONS_MAX);
         listener = bounded;
         server = bounded.listen(NettyServerBuilder.forAddress(address, credentials))
                 .directExecutor()

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.alipay.sofa.jraft.Status;
 import io.whatnot.core.engine.ReplicatedLog.ReadIndexCallback;
+import io.whatnot.core.engine.VirtualScheduler;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class ReadIndexCallTest {
+    private final VirtualScheduler clock = new VirtualScheduler();
     private final List<String> outcomes = new CopyOnWriteArrayList<>();
     private @Nullable WeakReference<ReadIndexCallback> callback;
 
@@ -29,7 +31,7 @@ final class ReadIndexCallTest {
             }
         };
         callback = new WeakReference<>(reads);
-        return new ReadIndexCall(reads);
+        return new ReadIndexCall(reads, clock);
     }
 
     @Test
@@ -47,6 +49,23 @@ final class ReadIndexCallTest {
             Reference.reachabilityFence(call);
         }
         assertThat(outcomes).containsExactly("caught up");
+    }
+
+    @Test
+    void aCallWithoutAnAnswerFailsAfterTwoSeconds() {
+        call();
+
+        clock.pass(1_999);
+        assertThat(outcomes).isEmpty();
+        clock.pass(1);
+        assertThat(outcomes).containsExactly("read-index request timeout");
+    }
+
+    @Test
+    void anAnsweredCallLeavesNoTimer() {
+        call().run(Status.OK());
+
+        assertThat(clock.pending()).isZero();
     }
 
     @Test

@@ -1,0 +1,26 @@
+package io.whatnot.node.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+final class PeerLoopsTest {
+    @Test
+    void closingOneUseDropsItsTasksAndLeavesTheOthersRunning() throws Exception {
+        try (PeerLoops kept = new PeerLoops()) {
+            PeerLoops closed = new PeerLoops();
+            assertThat(closed.group()).isSameAs(kept.group());
+            closed.close();
+            closed.close();
+
+            CompletableFuture<String> first = new CompletableFuture<>();
+            closed.schedule(0, () -> first.complete("of the closed one"));
+            kept.schedule(50, () -> first.complete(Thread.currentThread().getName()));
+
+            assertThat(first.get(1, TimeUnit.MINUTES)).startsWith("whatnot-nodes-io");
+            assertThat(kept.group().isShuttingDown()).isFalse();
+        }
+    }
+}
