@@ -43,7 +43,7 @@ public interface Peers extends Platform {
 
     /** The instances in pods. A pod needs none of these options. An option wins over its variable. */
     interface Kubernetes extends Peers {
-        /** The port of all instances; they also listen on the next. Default: that of {@code WHATNOT_ADDRESS}, or 7400. */
+        /** The port of all instances; they also listen on the next. Default: that of the variable {@code WHATNOT_ADDRESS}, or 7400. */
         Kubernetes port(int port);
 
         /**

@@ -49,6 +49,7 @@ final class DocumentedCommandsTest {
             Map.entry("scripts/certs", "is whatnot certs, which AccessCommandsTest runs"),
             Map.entry("scripts/check-alerts", "needs promtool"),
             Map.entry("scripts/check-api", "builds the jars of a release; CI runs it"),
+            Map.entry("scripts/check-elastic", "runs for minutes"),
             Map.entry("scripts/check-kubernetes", "needs the programs of Kubernetes"),
             Map.entry("scripts/cluster", "ClusterScriptTest runs each of its commands"),
             Map.entry("scripts/compare", "runs for minutes"),
