@@ -1,0 +1,107 @@
+package io.whatnot.node.elastic;
+
+import io.whatnot.core.state.TtlBounds;
+import io.whatnot.node.raft.elastic.Generation;
+import io.whatnot.node.raft.elastic.MemberId;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** For a platform without a record: a takeover asks all instances, so it knows what they know, and no more. */
+final class NoRecordRegister implements Register {
+    private static final Logger LOG = LoggerFactory.getLogger(NoRecordRegister.class);
+
+    private static final int ASKED_MAX = 8;
+
+    private final Loop loop;
+    private final Self self;
+    private final Others others;
+    private final Roster roster;
+    private final Generation generation;
+    private boolean isLooking;
+    private boolean isClosed;
+
+    NoRecordRegister(Loop loop, Self self, Others others, Roster roster, Generation generation) {
+        this.loop = loop;
+        this.self = self;
+        this.others = others;
+        this.roster = roster;
+        this.generation = generation;
+    }
+
+    @Override
+    public void list(List<Run> voters) {}
+
+    @Override
+    public boolean lists(MemberId member) {
+        return true;
+    }
+
+    @Override
+    public Optional<Run> runOf(MemberId member) {
+        return Optional.empty();
+    }
+
+    /** Every generation waits for the usual ttl, and none knows of a longer one. */
+    @Override
+    public CompletableFuture<Boolean> keepTtl(long millis) {
+        return CompletableFuture.completedFuture(millis <= TtlBounds.USUAL_MILLIS);
+    }
+
+    /** The members learn it with one check-in, and confirm it with the next. */
+    @Override
+    public CompletableFuture<Boolean> keepTopRevision() {
+        long revision = self.topRevision();
+        CompletableFuture<Boolean> kept = new CompletableFuture<>();
+        Runnable check = () -> kept.complete(!isClosed && isKnownToAllMembers(revision));
+        loop.after(isKnownToAllMembers(revision) ? 0 : 5 * Steward.CHECK_IN_MILLIS / 2, check);
+        return kept;
+    }
+
+    private boolean isKnownToAllMembers(long revision) {
+        return self.status().lineup().members().stream()
+                .allMatch(member -> member.equals(self.id())
+                        || roster.of(member)
+                                .filter(entry -> entry.report().topRevision() >= revision)
+                                .isPresent());
+    }
+
+    /** Asks the listed instances that don't check in here. */
+    @Override
+    public void lookForRival() {
+        if (isLooking) {
+            return;
+        }
+        isLooking = true;
+        others.list()
+                .thenCompose(listed -> others.ask(
+                        listed.stream()
+                                .filter(endpoint -> !endpoint.equals(self.id().endpoint()))
+                                .filter(endpoint -> roster.at(endpoint)
+                                        .filter(Roster.Entry::isPresent)
+                                        .isEmpty())
+                                .limit(ASKED_MAX)
+                                .toList(),
+                        this::heard))
+                .whenComplete((answers, failure) -> isLooking = false);
+    }
+
+    private void heard(Report other) {
+        Generation its = other.generation();
+        if (!isClosed && other.contact() != null && its != null && Generations.isNewer(its, generation)) {
+            LOG.error(
+                    "the instance {} belongs to a newer cluster than the one that this instance leads; this one ends."
+                            + " Both may have granted the same locks",
+                    other.endpoint());
+            isClosed = true;
+            self.drop("its cluster was replaced");
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+    }
+}

@@ -1,0 +1,227 @@
+package io.whatnot.node.elastic;
+
+import io.whatnot.core.platform.Platform;
+import io.whatnot.node.raft.elastic.Generation;
+import io.whatnot.node.raft.elastic.Host;
+import io.whatnot.node.raft.elastic.InstanceCalls;
+import io.whatnot.node.raft.elastic.MemberId;
+import io.whatnot.node.raft.elastic.Seat;
+import io.whatnot.node.raft.v1.ElasticMessages.InstanceRequest;
+import io.whatnot.node.raft.v1.ElasticMessages.InstanceResponse;
+import io.whatnot.node.raft.v1.ElasticMessages.LeadRequest;
+import io.whatnot.node.raft.v1.ElasticMessages.SealRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the parts of an instance with each other, with its seat, and with the requests of the other instances. */
+final class Participant {
+    private static final Logger LOG = LoggerFactory.getLogger(Participant.class);
+
+    private static final long IDENTIFY_MILLIS = 1_000;
+
+    /** A platform may learn only after a few seconds that a process runs. */
+    private static final int QUIET_FAILURES = 5;
+
+    private final Loop loop;
+    private final Platform platform;
+    private final InstanceCalls calls;
+    private final Self self;
+    private final Others others;
+    private final @Nullable Records records;
+    private final Supplier<Takeover> takeovers;
+    private final Trouble waiting;
+    private final Trouble anonymous;
+    private final Seeker seeker;
+
+    private @Nullable Steward steward;
+    private @Nullable Departure departure;
+    private boolean isClosed;
+
+    Participant(
+            Loop loop,
+            String cluster,
+            String endpoint,
+            Platform platform,
+            Host host,
+            int levelMax,
+            RandomGenerator random) {
+        this.loop = loop;
+        this.platform = platform;
+        this.calls = host.calls();
+        this.self = new Self(loop, host, Owner::new, random, platform.service(), endpoint, levelMax);
+        this.others = new Others(loop, platform, calls);
+        this.records = platform.recordOf(cluster)
+                .map(store -> new Records(loop, store))
+                .orElse(null);
+        Duration trustedAfter = platform.trustedAfter().orElse(null);
+        this.takeovers = () -> new Takeover(loop, self, others, records, trustedAfter, random);
+        this.waiting = new Trouble(loop, problem -> LOG.warn("Waiting for cluster \"{}\": {}.", cluster, problem));
+        this.anonymous = new Trouble(
+                loop, problem -> LOG.warn("this instance can't vote until its platform has described it: {}", problem));
+        this.seeker = new Seeker(
+                loop,
+                self,
+                others,
+                waiting,
+                () -> new Search(loop, self, others, records, takeovers.get(), waiting, random, this::changed),
+                this::inOffice);
+    }
+
+    /** Called once, before anything runs on the loop. */
+    void start() throws IOException {
+        self.open();
+        calls.answerWith(request -> CompletableFuture.supplyAsync(() -> answer(request), loop));
+        loop.execute(() -> identify(0));
+        loop.execute(seeker::wake);
+    }
+
+    private void identify(int failures) {
+        loop.platform(platform::identify).whenComplete((identity, failure) -> {
+            if (failure == null) {
+                anonymous.isOver();
+                self.identifiedAs(identity);
+            } else if (!isClosed) {
+                if (failures >= QUIET_FAILURES) {
+                    anonymous.is(Loop.reason(failure));
+                }
+                loop.after(IDENTIFY_MILLIS, () -> identify(failures + 1));
+            }
+        });
+    }
+
+    private void changed() {
+        seeker.wake();
+        inOffice().ifPresent(Steward::act);
+    }
+
+    /** The steward, if this instance serves as the leader. */
+    private Optional<Steward> inOffice() {
+        if (steward != null && !steward.isInOffice()) {
+            steward.close();
+            steward = null;
+        }
+        Seat.Status status = self.status();
+        if (steward == null && self.replica() == Report.Replica.RUNNING && status.serves()) {
+            steward = new Steward(loop, self, others, records, status.term(), this::changed);
+        }
+        return Optional.ofNullable(steward);
+    }
+
+    private InstanceResponse answer(InstanceRequest request) {
+        if (isClosed) {
+            throw new IllegalStateException("this instance is stopping");
+        }
+        InstanceResponse.Builder response = InstanceResponse.newBuilder();
+        switch (request.getKindCase()) {
+            case CHECK_IN -> inOffice().ifPresent(it -> it.answer(Messages.read(request.getCheckIn()), response));
+            case SEAL -> {
+                SealRequest seal = request.getSeal();
+                Generation ending = seal.hasGeneration() ? Messages.read(seal.getGeneration()) : null;
+                response.setDone(self.seal(ending, seal.getBallot(), seal.getTopRevision()));
+            }
+            case LEAD -> {
+                LeadRequest lead = request.getLead();
+                response.setDone(self.lead(
+                        Messages.read(lead.getHeir()), Messages.read(lead.getGeneration()), lead.getBallot()));
+            }
+            case KIND_NOT_SET -> {}
+        }
+        return response.setReport(Messages.of(self.report())).build();
+    }
+
+    /** See {@link Departure#await}. */
+    CompletableFuture<Boolean> leave() {
+        return departure().await();
+    }
+
+    private Departure departure() {
+        if (departure == null) {
+            departure = new Departure(loop, self, others, records, this::inOffice);
+            self.leave();
+            changed();
+        }
+        return departure;
+    }
+
+    /** Leaves, and closes the seat. */
+    CompletableFuture<Boolean> close() {
+        self.prepareToClose();
+        return leave().thenCompose(left -> {
+                    seeker.stop();
+                    return departure().endCluster();
+                })
+                .whenComplete((ended, failure) -> {
+                    isClosed = true;
+                    self.closeSeat();
+                    inOffice();
+                });
+    }
+
+    /** Passes the calls of one id's seat to the loop. */
+    private final class Owner implements Seat.Owner {
+        private final MemberId id;
+
+        Owner(MemberId id) {
+            this.id = id;
+        }
+
+        @Override
+        public void changed() {
+            loop.execute(Participant.this::changed);
+        }
+
+        @Override
+        public void failed(String why) {
+            loop.execute(() -> {
+                if (id.equals(self.id()) && !isClosed) {
+                    self.failed(why);
+                    Participant.this.changed();
+                }
+            });
+        }
+
+        @Override
+        public CompletableFuture<Boolean> keepTtl(long millis) {
+            return keep(register -> register.keepTtl(millis));
+        }
+
+        @Override
+        public CompletableFuture<Boolean> keepRevision(long revision) {
+            return keep(register -> {
+                self.keepRevision(revision);
+                return register.keepTopRevision();
+            });
+        }
+
+        private CompletableFuture<Boolean> keep(Function<Register, CompletableFuture<Boolean>> how) {
+            return onLoop(() -> inOffice()
+                    .filter(it -> id.equals(self.id()))
+                    .map(it -> how.apply(it.register()))
+                    .orElseGet(() -> CompletableFuture.completedFuture(false)));
+        }
+
+        @Override
+        public String waitsFor() {
+            return waiting.text();
+        }
+
+        @Override
+        public CompletableFuture<String> found() {
+            return onLoop(() -> takeovers.get().order())
+                    .exceptionallyCompose(
+                            failure -> CompletableFuture.failedFuture(new IllegalStateException(Loop.reason(failure))));
+        }
+
+        private <T> CompletableFuture<T> onLoop(Supplier<CompletableFuture<T>> task) {
+            return CompletableFuture.supplyAsync(task, loop).thenCompose(Function.identity());
+        }
+    }
+}

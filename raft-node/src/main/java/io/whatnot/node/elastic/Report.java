@@ -1,0 +1,52 @@
+package io.whatnot.node.elastic;
+
+import io.whatnot.node.raft.elastic.Generation;
+import io.whatnot.node.raft.elastic.MemberId;
+import io.whatnot.node.raft.elastic.Seat;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an instance tells the others about itself.
+ *
+ * @param generation the latest that it has heard of; its replica belongs to it
+ * @param contact the leader that has answered its last check-in; itself if it leads
+ * @param isWilling whether it would start a replica
+ * @param ballot the highest that it has agreed to
+ * @param topRevision the next epoch must begin above this revision
+ */
+record Report(
+        Run run,
+        String service,
+        @Nullable Generation generation,
+        Replica replica,
+        Seat.Status status,
+        @Nullable MemberId contact,
+        int levelMax,
+        boolean isLeaving,
+        boolean isWilling,
+        long ballot,
+        long topRevision) {
+    /** A replica never goes back to an earlier state in its generation. */
+    enum Replica {
+        NONE,
+        RUNNING,
+        SEALED
+    }
+
+    MemberId id() {
+        return run.id();
+    }
+
+    String endpoint() {
+        return run.id().endpoint();
+    }
+
+    boolean isOf(Generation group) {
+        return generation != null && generation.isGroupOf(group);
+    }
+
+    /** Whether it has a replica of that generation in that state. */
+    boolean has(Replica state, Generation group) {
+        return replica == state && isOf(group);
+    }
+}

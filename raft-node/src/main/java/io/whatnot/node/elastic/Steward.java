@@ -1,0 +1,251 @@
+package io.whatnot.node.elastic;
+
+import io.whatnot.core.platform.Platform;
+import io.whatnot.node.raft.elastic.Generation;
+import io.whatnot.node.raft.elastic.Lineup;
+import io.whatnot.node.raft.elastic.MemberId;
+import io.whatnot.node.raft.elastic.Seat;
+import io.whatnot.node.raft.v1.ElasticMessages.InstanceResponse;
+import io.whatnot.node.raft.v1.ElasticMessages.Verdict;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The leader's part, for one term: answers check-ins, and changes the members as the {@link Plan} says, one at a time. */
+final class Steward {
+    private static final Logger LOG = LoggerFactory.getLogger(Steward.class);
+
+    static final long CHECK_IN_MILLIS = 1_000;
+    private static final long QUICK_CHECK_IN_MILLIS = 100;
+    private static final long TICK_MILLIS = 500;
+    private static final long RETRY_MILLIS = 200;
+    private static final long RIVAL_MILLIS = 10_000;
+
+    /** A tick that is this late shows that the process or its loop stood still. */
+    private static final long LATE_MILLIS = 1_000;
+
+    private final Loop loop;
+    private final Self self;
+    private final Others others;
+    private final MemberId id;
+    private final Generation generation;
+    private final long term;
+    private final Roster roster;
+    private final Register register;
+    private final Runnable changed;
+    private final Set<MemberId> ended = new HashSet<>();
+    private final Set<MemberId> inquiring = new HashSet<>();
+
+    private Plan.@Nullable Step underWay;
+    private long notBefore;
+    private long tickedAt;
+    private long lookedAt;
+    private boolean isClosed;
+
+    /** @param changed runs when the members have changed */
+    Steward(Loop loop, Self self, Others others, @Nullable Records records, long term, Runnable changed) {
+        this.loop = loop;
+        this.self = self;
+        this.others = others;
+        this.id = self.id();
+        this.generation = Objects.requireNonNull(self.generation());
+        this.term = term;
+        this.changed = changed;
+        this.roster = new Roster(loop, generation, id);
+        this.register = records == null
+                ? new NoRecordRegister(loop, self, others, roster, generation)
+                : new RecordRegister(loop, self, records, generation, term, () -> loop.execute(this::act));
+        this.notBefore = loop.now();
+        this.tickedAt = loop.now();
+        this.lookedAt = loop.longAgo();
+        loop.execute(this::tick);
+    }
+
+    /** Whether this instance still serves in this term. */
+    boolean isInOffice() {
+        if (isClosed || !id.equals(self.id()) || !self.report().has(Report.Replica.RUNNING, generation)) {
+            return false;
+        }
+        Seat.Status status = self.status();
+        return status.serves() && status.term() == term;
+    }
+
+    Register register() {
+        return register;
+    }
+
+    void close() {
+        isClosed = true;
+        register.close();
+    }
+
+    private void tick() {
+        if (isClosed) {
+            return;
+        }
+        loop.after(TICK_MILLIS, this::tick);
+        act();
+        tickedAt = loop.now();
+        roster.forgetOld();
+        if (isInOffice()) {
+            inquire(self.status().lineup().voters());
+            if (loop.now() - lookedAt >= RIVAL_MILLIS) {
+                lookedAt = loop.now();
+                register.lookForRival();
+            }
+        }
+    }
+
+    /** Asks the platform about silent voters. */
+    private void inquire(Set<MemberId> voters) {
+        ended.retainAll(voters);
+        for (MemberId voter : voters) {
+            if (roster.isSilent(voter) && !ended.contains(voter) && inquiring.add(voter)) {
+                others.fateOf(runOf(voter)).thenAccept(fate -> {
+                    loop.after(CHECK_IN_MILLIS, () -> inquiring.remove(voter));
+                    if (fate.hasEnded()) {
+                        ended.add(voter);
+                    }
+                });
+            }
+        }
+    }
+
+    private Run runOf(MemberId member) {
+        return member.equals(id)
+                ? self.run()
+                : roster.of(member)
+                        .map(entry -> entry.report().run())
+                        .or(() -> register.runOf(member))
+                        .orElse(new Run(member, 0, Platform.Identity.UNKNOWN));
+    }
+
+    // ---- check-ins
+
+    /** Fills in the verdict, unless the instance belongs to another generation. */
+    void answer(Report report, InstanceResponse.Builder response) {
+        Report own = self.report();
+        Roster.Entry entry =
+                report.isOf(generation) ? roster.checkIn(report, own.status().appliedIndex()) : null;
+        if (entry == null) {
+            return;
+        }
+        Plan plan = new Plan(own, roster, ended);
+        Lineup lineup = own.status().lineup();
+        Verdict verdict = Verdict.VERDICT_STAY;
+        if (report.replica() == Report.Replica.NONE) {
+            if (!entry.isCalled() && plan.calls(entry)) {
+                entry.call();
+            }
+            verdict = entry.isCalled() ? Verdict.VERDICT_JOIN : verdict;
+        } else if (isSettled(own) && !lineup.members().contains(report.id()) && !entry.isCalled()) {
+            entry.dismiss();
+            verdict = Verdict.VERDICT_DROP;
+        }
+        boolean isConcerned = report.replica() != Report.Replica.NONE
+                && (report.isLeaving()
+                        || own.isLeaving()
+                        || !entry.isUpToDate()
+                        || (!lineup.voters().contains(report.id()) && plan.isInFlux()));
+        response.setVerdict(verdict).setAgainMillis((int) (isConcerned ? QUICK_CHECK_IN_MILLIS : CHECK_IN_MILLIS));
+        if (report.replica() != Report.Replica.NONE) {
+            loop.execute(this::act);
+        }
+    }
+
+    private boolean isSettled(Report own) {
+        return underWay == null && own.status().isSettled();
+    }
+
+    // ---- leaving
+
+    /** Whether it is the only voter, and no instance that has checked in can follow it. */
+    boolean isLast() {
+        Report own = self.report();
+        return isSettled(own)
+                && own.status().lineup().members().equals(Set.of(id))
+                && !new Plan(own, roster, ended).hasSuccessorInSight();
+    }
+
+    /** Whether the instance at a listed endpoint may be starting, as it has not said that it can't take the data. */
+    boolean mayBeStarting(String endpoint) {
+        return !endpoint.equals(id.endpoint())
+                && roster.at(endpoint)
+                        .map(Roster.Entry::report)
+                        .filter(report -> report.isLeaving()
+                                || report.levelMax() < self.status().level())
+                        .isEmpty();
+    }
+
+    // ---- changes
+
+    /** Begins the next change, if one is due. */
+    void act() {
+        if (loop.now() - tickedAt > TICK_MILLIS + LATE_MILLIS) {
+            roster.wasInattentive();
+        }
+        if (!isInOffice()) {
+            return;
+        }
+        Report own = self.report();
+        if (!isSettled(own)) {
+            return;
+        }
+        Plan plan = new Plan(own, roster, ended);
+        register.list(Stream.concat(own.status().lineup().voters().stream(), plan.nominees().stream())
+                .sorted()
+                .map(this::runOf)
+                .toList());
+        if (loop.now() - notBefore >= 0) {
+            plan.next(register::lists).ifPresent(this::begin);
+        }
+    }
+
+    private void begin(Plan.Step step) {
+        underWay = step;
+        CompletableFuture.completedFuture(step).thenCompose(this::execute).whenComplete((done, failure) -> {
+            underWay = null;
+            if (failure == null) {
+                LOG.info("{} {}: {}.", step.member(), done, step.reason());
+            } else {
+                LOG.debug("{} has failed: {}", step, Loop.reason(failure));
+                notBefore = loop.now() + RETRY_MILLIS;
+            }
+            loop.execute(changed);
+        });
+    }
+
+    /** Completes with what has become of the member. */
+    private CompletableFuture<String> execute(Plan.Step step) {
+        MemberId member = step.member();
+        return switch (step.kind()) {
+            case HAND_OVER ->
+                self.seat().handOver(member)
+                        ? CompletableFuture.completedFuture("leads now")
+                        : CompletableFuture.failedFuture(new IllegalStateException("it has not taken the lead"));
+            case ADD_LEARNER -> {
+                roster.of(member).ifPresent(Roster.Entry::admit);
+                yield change(Seat.Change.ADD_LEARNER, member).thenApply(done -> "is a learner now");
+            }
+            case REMOVE_LEARNER -> change(Seat.Change.REMOVE_LEARNER, member).thenApply(done -> "is removed");
+            case REMOVE_VOTER -> change(Seat.Change.REMOVE_VOTER, member).thenApply(done -> "is no voter any more");
+            // JRaft would go on with the learner's replication, which does not count for commits.
+            case PROMOTE ->
+                change(Seat.Change.REMOVE_LEARNER, member)
+                        .thenCompose(done -> change(Seat.Change.ADD_VOTER, member))
+                        .thenApply(done -> "is a voter now");
+        };
+    }
+
+    /** Only in this term, because a leader in between may have deleted the member from the record. */
+    private CompletableFuture<Void> change(Seat.Change change, MemberId member) {
+        return isInOffice()
+                ? loop.back(self.seat().change(change, member))
+                : CompletableFuture.failedFuture(new IllegalStateException("this instance no longer leads"));
+    }
+}

@@ -1,0 +1,154 @@
+package io.whatnot.node.elastic;
+
+import io.whatnot.node.raft.elastic.Generation;
+import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether instances without a leader begin a new generation: the first one, or one without the absent voters. One
+ * object serves one time without a leader. A {@link Succession} does the work.
+ */
+final class Takeover {
+    /** Voters that could elect a leader get this time for it. */
+    static final long LEADERLESS_MILLIS = 10_000;
+
+    /** With a record: how long an instance leaves the work to the one for which it has sealed. */
+    private static final long YIELD_MILLIS = 1_500;
+
+    private static final Grounds OPERATORS_WORD = new Grounds() {
+        @Override
+        public Set<String> concerned() {
+            return Set.of();
+        }
+
+        @Override
+        public String objection(Roll roll) {
+            return "";
+        }
+    };
+
+    private final Loop loop;
+    private final Self self;
+    private final Others others;
+    private final @Nullable Records records;
+    private final TimeGrounds byTime;
+    private final RandomGenerator random;
+    /** When anybody last had a leader, or the record began a generation. */
+    private long since;
+
+    private @Nullable Generation recorded;
+
+    Takeover(
+            Loop loop,
+            Self self,
+            Others others,
+            @Nullable Records records,
+            @Nullable Duration trustedAfter,
+            RandomGenerator random) {
+        this.loop = loop;
+        this.self = self;
+        this.others = others;
+        this.records = records;
+        this.byTime = new TimeGrounds(loop, self, trustedAfter);
+        this.random = random;
+        this.since = loop.now();
+    }
+
+    void seesLeader() {
+        since = loop.now();
+    }
+
+    /**
+     * Takes over if that is needed and allowed.
+     *
+     * @param some the answers of the known voters, and of a few others
+     * @return why this instance must wait; empty if a generation has begun
+     */
+    CompletableFuture<String> consider(Set<String> listed, Records.Read read, Others.Answers some) {
+        ClusterRecord record = read.record();
+        if (record != null && heeds(record)) {
+            return CompletableFuture.completedFuture("");
+        }
+        byTime.listed(listed);
+        if (self.hasPromisedWithin(records == null ? Self.PROMISE_MILLIS : YIELD_MILLIS)) {
+            return CompletableFuture.completedFuture("");
+        }
+        if (self.replica() == Report.Replica.NONE && !self.isWilling()) {
+            return CompletableFuture.completedFuture(self.isLeaving() ? "" : "no instance that answers has a leader");
+        }
+        Grounds grounds = records == null
+                ? byTime
+                : new ProofGrounds(self, others, record, listed, loop.now() - since >= Roster.SILENT_MILLIS);
+        return requireGrounds(grounds, record, Roll.of(self.report(), some))
+                .thenCompose(allowed -> survey(listed, grounds.concerned()))
+                .thenCompose(all -> requireGrounds(grounds, record, all))
+                .thenCompose(all -> succession(read, grounds).execute(all))
+                .thenApply(done -> "");
+    }
+
+    /** Takes over on an operator's word. Completes with what was done. */
+    CompletableFuture<String> order() {
+        CompletableFuture<Set<String>> list = others.list().exceptionally(failure -> Set.of());
+        return Records.readAny(records)
+                .thenCompose(read -> list.thenCompose(listed -> survey(
+                                listed, new ProofGrounds(self, others, read.record(), listed, false).concerned()))
+                        .thenCompose(all -> succession(read, OPERATORS_WORD).execute(all)));
+    }
+
+    private Succession succession(Records.Read read, Grounds grounds) {
+        return new Succession(loop, self, others, records, read, grounds, random);
+    }
+
+    /** Returns whether the record has made this instance the heir. Its taker may have ended before it could say so. */
+    private boolean heeds(ClusterRecord record) {
+        Generation generation = record.generation();
+        if (recorded != null && Generations.isNewer(generation, recorded)) {
+            since = loop.now();
+        }
+        recorded = recorded == null || Generations.isNewer(generation, recorded) ? generation : recorded;
+        Generation own = self.generation();
+        if (self.replica() != Report.Replica.NONE
+                && own != null
+                && own.clusterId() != generation.clusterId()
+                && loop.now() - since >= LEADERLESS_MILLIS) {
+            self.drop("the record belongs to another cluster now");
+        }
+        return record.isForHeir(self.id()) && self.lead(self.id(), generation, 0);
+    }
+
+    private CompletableFuture<Roll> survey(Set<String> listed, Set<String> concerned) {
+        Set<String> endpoints = new TreeSet<>(listed);
+        endpoints.addAll(concerned);
+        endpoints.addAll(self.knownEndpoints());
+        endpoints.remove(self.id().endpoint());
+        return others.ask(endpoints, report -> {}).thenApply(answers -> Roll.of(self.report(), answers));
+    }
+
+    /** Fails with the reason to wait. */
+    private CompletableFuture<Roll> requireGrounds(Grounds grounds, @Nullable ClusterRecord record, Roll roll) {
+        return grounds.inquire(roll).thenApply(inquired -> {
+            String objection = grounds.objection(roll);
+            if (objection.isEmpty() && loop.now() - since < LEADERLESS_MILLIS && mayGetLeader(record, roll)) {
+                objection = "the voters are electing a leader";
+            }
+            if (!objection.isEmpty()) {
+                throw new IllegalStateException(objection);
+            }
+            return roll;
+        });
+    }
+
+    private static boolean mayGetLeader(@Nullable ClusterRecord record, Roll roll) {
+        if (record == null) {
+            return roll.generation().filter(roll::canElect).isPresent();
+        }
+        return roll.canElect(record.generation())
+                || roll.present().stream()
+                        .anyMatch(report -> record.isForHeir(report.id())
+                                && !report.has(Report.Replica.SEALED, record.generation()));
+    }
+}

@@ -1,0 +1,99 @@
+package io.whatnot.node.elastic;
+
+import io.whatnot.core.model.ReadableDuration;
+import io.whatnot.node.raft.elastic.Generation;
+import io.whatnot.node.raft.elastic.Lineup;
+import io.whatnot.node.raft.elastic.MemberId;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The grounds of a platform without a record: all voters are here, or, if its list is trusted, all instances that it has
+ * named for that time. One object watches the list through one time without a leader.
+ */
+final class TimeGrounds implements Grounds {
+    /** After a longer time without a list, the watch begins again. */
+    private static final long GAP_MILLIS = 10_000;
+
+    /** The instance with the lowest endpoint goes first, because two takeovers at once stop each other. */
+    private static final long HEAD_START_MILLIS = 3_000;
+
+    private final Loop loop;
+    private final Self self;
+    private final @Nullable Duration trustedAfter;
+    private final Map<String, Long> lastListed = new TreeMap<>();
+    private Set<String> listed = Set.of();
+    private long since;
+    private long listedAt;
+
+    TimeGrounds(Loop loop, Self self, @Nullable Duration trustedAfter) {
+        this.loop = loop;
+        this.self = self;
+        this.trustedAfter = trustedAfter;
+        this.listedAt = loop.longAgo();
+    }
+
+    void listed(Set<String> endpoints) {
+        long now = loop.now();
+        if (now - listedAt > GAP_MILLIS) {
+            since = now;
+        }
+        listedAt = now;
+        listed = endpoints;
+        endpoints.forEach(endpoint -> lastListed.put(endpoint, now));
+        lastListed.values().removeIf(at -> now - at > (trustedAfter == null ? 0 : trustedAfter.toMillis()));
+    }
+
+    @Override
+    public Set<String> concerned() {
+        return Set.copyOf(lastListed.keySet());
+    }
+
+    @Override
+    public String objection(Roll roll) {
+        Generation generation = roll.generation().orElse(null);
+        if (generation != null && roll.hasAllVoters(generation)) {
+            return "";
+        }
+        String situation = generation == null
+                ? "no instance of " + self.service() + " that answers has a cluster"
+                : "no majority of the voters answers" + missing(roll, roll.lineup(generation));
+        if (trustedAfter == null) {
+            return situation + ". This platform can't prove that no other instance runs. " + Grounds.remedy(self)
+                    + ", or let the instances decide with trustAfter(...)";
+        }
+        String own = self.id().endpoint();
+        if (!listed.contains(own)) {
+            return situation + ", and this instance, " + own + ", is not among " + listed + ". The list must have all"
+                    + " instances, also those that are not ready; if the address is wrong, set WHATNOT_ADDRESS";
+        }
+        String silent = lastListed.keySet().stream()
+                .filter(roll.absent()::containsKey)
+                .map(endpoint -> endpoint + " (" + roll.absent().get(endpoint) + ")")
+                .collect(Collectors.joining("; "));
+        String time = ReadableDuration.of(trustedAfter);
+        if (!silent.isEmpty()) {
+            return situation + ", and these listed addresses do not agree to go on: " + silent + ". Each must answer,"
+                    + " or be missing from the list for " + time + ". " + Grounds.remedy(self);
+        }
+        long waitMillis = trustedAfter.toMillis() + (own.equals(Collections.min(listed)) ? 0 : HEAD_START_MILLIS);
+        return listedAt - since >= waitMillis && loop.now() - listedAt <= GAP_MILLIS
+                ? ""
+                : situation + ". The instances go on by themselves when they have watched the list for " + time;
+    }
+
+    private static String missing(Roll roll, Lineup lineup) {
+        List<String> endpoints = lineup.allVoters().stream()
+                .filter(voter -> roll.of(voter).isEmpty())
+                .map(MemberId::endpoint)
+                .sorted()
+                .toList();
+        return endpoints.isEmpty() ? "" : " (missing: " + String.join(", ", endpoints) + ")";
+    }
+}

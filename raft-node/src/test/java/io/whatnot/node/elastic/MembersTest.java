@@ -1,0 +1,182 @@
+package io.whatnot.node.elastic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whatnot.node.raft.elastic.Lineup;
+import io.whatnot.node.raft.elastic.MemberId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Instances come and go while a majority of the voters lives. */
+class MembersTest {
+    private static World with(World.Kind kind, int instances) {
+        World world = new World(kind, 1);
+        SimulatedInstance first = world.start();
+        if (kind == World.Kind.LIST) {
+            world.pass(1_000);
+            first.seat.owner.found();
+        }
+        world.start(instances - 1);
+        world.settle();
+        return world;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void allAreReplacedOneByOneAndThenAtOnceWithoutLossOrStall(World.Kind kind) {
+        World world = with(kind, 3);
+        for (int i = 0; i < 4; i++) {
+            SimulatedInstance oldest = world.running().findFirst().orElseThrow();
+            world.start();
+            world.pass(1_000);
+            oldest.stop();
+            world.passUntil(() -> oldest.hasEnded);
+        }
+        List<SimulatedInstance> blue = world.running().toList();
+        world.start(3);
+        blue.forEach(SimulatedInstance::stop);
+
+        assertThat(world.settle()).isLessThan(10_000);
+        assertThat(world.losses).isZero();
+        assertThat(world.longestStallMillis).isLessThan(500);
+    }
+
+    @Test
+    void ofTwentyFiveVoteAndTwoLearnAndTheLastOneKeepsTheData() {
+        World world = with(World.Kind.RECORD, 20);
+        assertThat(world.lineup().voters()).hasSize(5);
+        assertThat(world.lineup().learners()).hasSize(2);
+        SimulatedInstance client = world.running()
+                .filter(it -> !world.lineup().members().contains(it.seat.id))
+                .findFirst()
+                .orElseThrow();
+
+        world.running().filter(it -> it != client).forEach(SimulatedInstance::stop);
+
+        assertThat(world.settle()).isLessThan(10_000);
+        assertThat(world.voters()).containsExactly(client);
+        assertThat(world.losses).isZero();
+        world.pass(1_000);
+        assertThat(world.store.record().voters()).extracting(Run::id).containsExactly(client.seat.id);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void crashedVotersAreReplacedInSeconds(World.Kind kind) {
+        World world = with(kind, 7);
+        world.leader().orElseThrow().kill();
+        world.running()
+                .filter(it -> it.seat.status().lineup().voters().contains(it.seat.id))
+                .findFirst()
+                .orElseThrow()
+                .kill();
+
+        assertThat(world.settle()).isLessThan(12_000);
+        assertThat(world.losses).isZero();
+    }
+
+    @Test
+    void theLastVoterWaitsForAnInstanceThatIsStarting() {
+        World world = with(World.Kind.RECORD, 1);
+        SimulatedInstance old = world.voters().get(0);
+        world.start().pause(8_000);
+        old.stop();
+
+        world.pass(7_000);
+        assertThat(old.hasEnded).isFalse();
+        world.settle();
+        assertThat(world.losses).isZero();
+    }
+
+    @Test
+    void allStopAtOnceWithoutWaitingForEachOther() {
+        World world = with(World.Kind.RECORD, 6);
+        world.running().forEach(SimulatedInstance::stop);
+
+        assertThat(world.passUntil(() -> world.running().count() == 0)).isLessThan(5_000);
+        assertThat(world.store.record().voters()).isEmpty();
+    }
+
+    @Test
+    void aVoterThatCanNotLeaveEndsAfterTwentySeconds() {
+        World world = with(World.Kind.LIST, 3);
+        SimulatedInstance lonely = world.voters().get(0);
+        lonely.side = 1;
+        lonely.stop();
+
+        assertThat(world.passUntil(() -> lonely.hasEnded)).isBetween(20_000L, 21_000L);
+    }
+
+    @Test
+    void aVoterThatWasPausedForAMinuteComesBackWithANewId() {
+        World world = with(World.Kind.RECORD, 4);
+        SimulatedInstance paused = world.leader().orElseThrow();
+        MemberId before = paused.seat.id;
+        paused.pause(60_000);
+        world.pass(30_000);
+        assertThat(world.lineup().voters()).hasSize(3).doesNotContain(before);
+
+        world.settle();
+        assertThat(paused.seat.id).isNotEqualTo(before);
+        assertThat(world.losses).isZero();
+    }
+
+    @Test
+    void oneOfThreeKeepsItsPlaceWhileItMayComeBack() {
+        World world = with(World.Kind.RECORD, 3);
+        Lineup before = world.lineup();
+        world.voters().get(2).pause(20_000);
+        world.pass(30_000);
+
+        assertThat(world.lineup()).isEqualTo(before);
+    }
+
+    @Test
+    void whileThePlatformIsDownTheClusterElectsAndRemovesButPromotesNobody() {
+        World world = with(World.Kind.RECORD, 7);
+        world.isPlatformUp = false;
+        world.leader().orElseThrow().kill();
+        world.pass(20_000);
+        assertThat(world.lineup().voters()).hasSize(4);
+        assertThat(world.lineup().learners()).hasSize(2);
+
+        world.isPlatformUp = true;
+        world.settle();
+        assertThat(world.losses).isZero();
+    }
+
+    @Test
+    void anInstanceThatIsTooOldStaysAClient() {
+        World world = with(World.Kind.RECORD, 2);
+        SimulatedInstance old = world.start("the shop", 11);
+        world.pass(15_000);
+
+        assertThat(world.lineup().members()).hasSize(2).doesNotContain(old.seat.id);
+        assertThat(old.waitsFor()).isEmpty();
+    }
+
+    @Test
+    void votersAreSpreadOverZones() {
+        World world = new World(World.Kind.RECORD, 1);
+        world.zones = endpoint -> endpoint.matches("10\\.0\\.0\\.1[12]:.*") ? endpoint : "crowded";
+        world.start();
+        world.settle();
+        world.start(11);
+        world.settle();
+
+        assertThat(world.voters()).extracting(it -> it.endpoint).contains("10.0.0.11:7400", "10.0.0.12:7400");
+    }
+
+    @Test
+    void anInstanceWhoseNodeFailsRestsAndJoinsAgain() {
+        World world = with(World.Kind.RECORD, 3);
+        world.leader().orElseThrow().seat.owner.failed("its snapshot is damaged");
+        world.pass(8_000);
+        assertThat(world.lineup().members()).hasSize(2);
+
+        world.settle();
+        assertThat(world.losses).isZero();
+    }
+}

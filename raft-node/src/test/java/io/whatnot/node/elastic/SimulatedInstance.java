@@ -1,0 +1,213 @@
+package io.whatnot.node.elastic;
+
+import io.whatnot.core.platform.Platform;
+import io.whatnot.core.time.Scheduler;
+import io.whatnot.node.raft.elastic.Host;
+import io.whatnot.node.raft.elastic.InstanceCalls;
+import io.whatnot.node.raft.elastic.MemberId;
+import io.whatnot.node.raft.elastic.Seat;
+import io.whatnot.node.raft.v1.ElasticMessages.InstanceRequest;
+import io.whatnot.node.raft.v1.ElasticMessages.InstanceResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** A process of the {@link World}: the real decisions, on a simulated host and platform. */
+@SuppressWarnings("NullAway") // what does not exist yet is null
+final class SimulatedInstance implements Host, InstanceCalls, Platform, Scheduler {
+    final String endpoint;
+    final String sandbox;
+    private final String process;
+    private final World world;
+    private final String service;
+    private final Participant participant;
+    private final List<Runnable> overdue = new ArrayList<>();
+    private Function<InstanceRequest, CompletableFuture<InstanceResponse>> handler;
+    private boolean isPaused;
+
+    SimulatedSeat seat;
+    boolean isStopping;
+    boolean hasEnded;
+    /** Only instances on the same side reach each other. */
+    int side;
+
+    SimulatedInstance(World world, String service, String endpoint, String sandbox, int levelMax) {
+        this.world = world;
+        this.service = service;
+        this.endpoint = endpoint;
+        this.sandbox = sandbox;
+        this.process = Long.toString(world.random.nextLong());
+        Loop loop = new Loop(this, call -> schedule(world.random.nextInt(50), call), world::timeOfDay);
+        this.participant = new Participant(loop, "shop", endpoint, this, this, levelMax, world.random);
+    }
+
+    void start() {
+        try {
+            participant.start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    void stop() {
+        if (!isStopping) {
+            isStopping = true;
+            schedule(
+                    0,
+                    () -> participant.close().whenComplete((done, failure) -> {
+                        world.note(failure);
+                        hasEnded = true;
+                    }));
+        }
+    }
+
+    void kill() {
+        hasEnded = true;
+    }
+
+    void pause(long millis) {
+        isPaused = true;
+        world.clock.schedule(millis, () -> {
+            isPaused = false;
+            overdue.forEach(task -> schedule(0, task));
+            overdue.clear();
+        });
+    }
+
+    boolean isActive() {
+        return !hasEnded && !isPaused;
+    }
+
+    String waitsFor() {
+        return seat.owner.waitsFor();
+    }
+
+    // ---- time
+
+    @Override
+    public long nanoTime() {
+        return world.clock.nanoTime();
+    }
+
+    @Override
+    public Timer schedule(long delayMillis, Runnable task) {
+        AtomicBoolean isCancelled = new AtomicBoolean();
+        Runnable unlessCancelled = () -> {
+            if (!isCancelled.get()) {
+                task.run();
+            }
+        };
+        Timer timer = world.clock.schedule(delayMillis, () -> {
+            if (isActive()) {
+                task.run();
+            } else if (!hasEnded) {
+                overdue.add(unlessCancelled);
+            }
+        });
+        return () -> {
+            isCancelled.set(true);
+            timer.cancel();
+        };
+    }
+
+    // ---- the host
+
+    @Override
+    public InstanceCalls calls() {
+        return this;
+    }
+
+    @Override
+    public Seat open(MemberId id, Seat.Owner owner) {
+        seat = new SimulatedSeat(id, owner, this, world);
+        return seat;
+    }
+
+    @Override
+    public void close() {}
+
+    @Override
+    public void answerWith(Function<InstanceRequest, CompletableFuture<InstanceResponse>> answering) {
+        handler = answering;
+    }
+
+    @Override
+    public CompletableFuture<InstanceResponse> call(String to, InstanceRequest request, long timeoutMillis) {
+        CompletableFuture<InstanceResponse> answer = new CompletableFuture<>();
+        Timer limit = schedule(timeoutMillis, () -> answer.completeExceptionally(new IOException("no answer in time")));
+        world.clock.schedule(world.delay(), () -> {
+            SimulatedInstance other = world.at(to);
+            if (other == null) {
+                schedule(0, () -> answer.completeExceptionally(new IOException("connection refused")));
+            } else if (other.side == side) {
+                other.handler.apply(request).whenComplete((response, failure) -> {
+                    if (failure == null) {
+                        schedule(world.delay(), () -> {
+                            limit.cancel();
+                            answer.complete(response);
+                        });
+                    } else if (!other.isStopping) {
+                        world.note(failure);
+                    }
+                });
+            }
+        });
+        return answer;
+    }
+
+    // ---- the platform
+
+    @Override
+    public String service() {
+        return service;
+    }
+
+    @Override
+    public String ownEndpoint() {
+        return endpoint;
+    }
+
+    @Override
+    public List<String> endpoints() throws IOException {
+        world.requirePlatform();
+        return Stream.concat(
+                        world.running()
+                                .filter(other -> other.service.equals(service))
+                                .map(other -> other.endpoint),
+                        world.strangers.stream())
+                .toList();
+    }
+
+    @Override
+    public Identity identify() {
+        return world.kind == World.Kind.RECORD
+                ? new Identity(sandbox, process, "", world.zones.apply(endpoint))
+                : Identity.UNKNOWN;
+    }
+
+    @Override
+    public Fate fateOf(Identity identity) throws IOException {
+        world.requirePlatform();
+        boolean hasEndedForEver = world.running().noneMatch(other -> other.process.equals(identity.evidence()));
+        return world.kind == World.Kind.RECORD && world.proves && (hasEndedForEver || world.lies)
+                ? Fate.ended("it is gone")
+                : Fate.unknown("its machine does not report");
+    }
+
+    @Override
+    public Optional<RecordStore> recordOf(String cluster) {
+        return world.kind == World.Kind.RECORD ? Optional.of(world.store) : Optional.empty();
+    }
+
+    @Override
+    public Optional<Duration> trustedAfter() {
+        return world.kind == World.Kind.TRUSTED_LIST ? Optional.of(Duration.ofSeconds(5)) : Optional.empty();
+    }
+}
