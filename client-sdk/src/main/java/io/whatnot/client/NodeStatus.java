@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param cluster the name of its cluster
  * @param node its name; if it did not answer, the name that the other nodes report, or empty
  * @param role leader, follower, learner, electing; rejoining: restarted without its log, and not a normal voter yet; joining:
- *     waits to be added; replaying: has started with a log on disk, and has not applied all committed entries yet
+ *     waits to be added; replaying: has started with a log on disk, and has not applied all committed entries yet. An
+ *     elastic instance can also be client: keeps no data; or sealed: has stopped voting, so that the cluster can go on without a majority
  * @param leader the leader's endpoint for clients, if the node knows it
  * @param term the Raft term
  * @param appliedIndex the last log entry that it has applied, approximately
@@ -29,6 +30,7 @@ import java.util.Optional;
  * @param log where it keeps its log, {@code memory} or {@code rocksdb}; empty if its version does not report it
  * @param leaderSince when it learned of the present leader, by its own clock; empty if it knows no leader, or its version
  *     does not report it
+ * @param waitsFor why this instance of an elastic cluster has no cluster now, and what an operator can do; otherwise empty
  */
 public record NodeStatus(
         String endpoint,
@@ -48,7 +50,8 @@ public record NodeStatus(
         long recoveryLeftMillis,
         long epoch,
         String log,
-        Optional<Instant> leaderSince) {
+        Optional<Instant> leaderSince,
+        String waitsFor) {
     /** Creates the status of a node that is not recovering, without its kind of log and the time of the election. */
     public NodeStatus(
             String endpoint,
@@ -83,7 +86,8 @@ public record NodeStatus(
                 0,
                 Revision.epochOf(revision.value()),
                 "",
-                Optional.empty());
+                Optional.empty(),
+                "");
     }
 
     /** Creates a status without a cluster id. */

@@ -48,7 +48,7 @@ final class StatusCommand extends ConnectedCommand {
     static Optional<String> trouble(List<NodeStatus> nodes) {
         NodeStatus leader = leader(nodes).orElse(null);
         if (leader == null) {
-            return Optional.of(advice(nodes));
+            return waits(nodes).or(() -> Optional.of(advice(nodes)));
         }
         if (leader.leader().isEmpty()) {
             return Optional.of(leader.node() + " was elected, and does not serve clients yet. Ask again in a moment.");
@@ -59,6 +59,19 @@ final class StatusCommand extends ConnectedCommand {
                 : Optional.of("The cluster is recovering: it has lost its memory, and refuses writes and new locks for "
                         + ReadableDuration.ofMillis(leftMillis) + " more. If no client still works under an old lock,"
                         + " end the wait with: whatnot admin end-recovery --accept-overlapping-locks");
+    }
+
+    /** What the instances of an elastic cluster wait for, in their own words, each reason once. */
+    private static Optional<String> waits(List<NodeStatus> nodes) {
+        Map<String, String> byReason = nodes.stream()
+                .filter(node -> !node.waitsFor().isEmpty())
+                .collect(Collectors.toMap(
+                        NodeStatus::waitsFor, NodeStatus::endpoint, (some, next) -> some + ", " + next, TreeMap::new));
+        return byReason.isEmpty()
+                ? Optional.empty()
+                : Optional.of(byReason.entrySet().stream()
+                        .map(each -> System.lineSeparator() + each.getValue() + ": " + each.getKey())
+                        .collect(Collectors.joining("", "There is no leader.", "")));
     }
 
     private static Optional<NodeStatus> leader(List<NodeStatus> nodes) {
@@ -101,6 +114,7 @@ final class StatusCommand extends ConnectedCommand {
         long entriesInLog = leader.counts().getOrDefault("log_entries", Long.MAX_VALUE);
         return nodes.stream()
                 .filter(node -> node.problem().isEmpty() && node.cluster().equals(leader.cluster()))
+                .filter(node -> !node.role().equals("client"))
                 .filter(node -> node.leader().isPresent() && leader.appliedIndex() - node.appliedIndex() > entriesInLog)
                 .map(node -> node.node() + " is " + (leader.appliedIndex() - node.appliedIndex())
                         + " entries behind the leader, and needs a snapshot. Don't stop other nodes until it has"

@@ -70,7 +70,7 @@ final class JsonKeysTest {
             Locks: revision timeMillis held waiting more
             Member: name endpoint raft role
             NamespaceView: name createRevision elements deadlockBreak
-            NodeStatus: endpoint problem cluster node role leader term appliedIndex revision version level levelMax counts clusterId recoveryLeftMillis epoch log leaderSince
+            NodeStatus: endpoint problem cluster node role leader term appliedIndex revision version level levelMax counts clusterId recoveryLeftMillis epoch log leaderSince waitsFor
             Offset: fromMillis untilMillis offsetMillis
             Outcome: requests refused holderKeptLock
             Period: kind from until

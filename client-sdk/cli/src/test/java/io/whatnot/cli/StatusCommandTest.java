@@ -35,6 +35,23 @@ final class StatusCommandTest {
     }
 
     @Test
+    void anInstanceWithoutDataNeedsNoSnapshot() {
+        NodeStatus leader = node("n1", "leader", 1_000, Map.of("log_entries", 10L));
+
+        assertThat(StatusCommand.snapshotWarnings(List.of(leader, node("n2", "client", 0, Map.of()))))
+                .isEmpty();
+    }
+
+    @Test
+    void instancesWithoutAClusterSayWhatTheyWaitFor() {
+        List<NodeStatus> nodes =
+                List.of(waiting("a", "no proof"), waiting("b", "the API is down"), waiting("c", "no proof"));
+
+        assertThat(StatusCommand.trouble(nodes).orElseThrow().lines())
+                .containsExactly("There is no leader.", "a:1, c:1: no proof", "b:1: the API is down");
+    }
+
+    @Test
     void onlyDifferentClusterIdsGiveAWarning() {
         List<NodeStatus> same = List.of(node("n1", "0a"), node("n2", ""), node("n3", "0a"));
         List<NodeStatus> different = List.of(node("n1", "0a"), node("n2", "0b"), node("n3", "0a"));
@@ -142,7 +159,31 @@ final class StatusCommandTest {
                 leftMillis,
                 9,
                 log,
-                Optional.empty());
+                Optional.empty(),
+                "");
+    }
+
+    private static NodeStatus waiting(String name, String waitsFor) {
+        return new NodeStatus(
+                name + ":1",
+                Optional.empty(),
+                "test",
+                name,
+                "client",
+                Optional.empty(),
+                0,
+                0,
+                Revision.NONE,
+                "",
+                0,
+                12,
+                Map.of(),
+                "",
+                0,
+                0,
+                "memory",
+                Optional.empty(),
+                waitsFor);
     }
 
     private static NodeStatus node(String name, String clusterId) {

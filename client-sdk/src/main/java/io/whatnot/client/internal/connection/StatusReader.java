@@ -166,6 +166,7 @@ public final class StatusReader {
                 reply.getLog(),
                 Optional.of(reply.getLeaderSinceMillis())
                         .filter(since -> since > 0)
-                        .map(Instant::ofEpochMilli));
+                        .map(Instant::ofEpochMilli),
+                reply.getWaitsFor());
     }
 }
