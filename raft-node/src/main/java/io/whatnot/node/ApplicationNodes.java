@@ -1,10 +1,12 @@
 package io.whatnot.node;
 
+import io.whatnot.core.embedded.ElasticNode;
 import io.whatnot.core.embedded.EmbeddedNode;
 import io.whatnot.core.embedded.NodeStarter;
 import io.whatnot.core.engine.Engine;
 import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.platform.Platform;
 import io.whatnot.core.wire.Leftovers;
 import io.whatnot.node.config.ConfigException;
 import io.whatnot.node.config.ConfigReader;
@@ -54,13 +56,19 @@ public final class ApplicationNodes implements NodeStarter {
         };
     }
 
+    @Override
+    public ElasticNode startElastic(
+            Map<String, String> settings, Platform platform, @Nullable Consumer<AuditRecord> audit) throws IOException {
+        return onOwnThread(() -> new EmbeddedInstance(settings, platform, audit));
+    }
+
     /**
      * Starts a node on a thread that ends afterwards. JRaft leaves values in the starting thread that nobody can remove,
      * and they would keep the application's class loader. An interrupt of the caller reaches that thread.
      */
-    private static WhatnotNode onOwnThread(Callable<WhatnotNode> start) throws IOException {
+    private static <T> T onOwnThread(Callable<T> start) throws IOException {
         boolean wasInterrupted = Thread.interrupted();
-        FutureTask<WhatnotNode> task = new FutureTask<>(() -> {
+        FutureTask<T> task = new FutureTask<>(() -> {
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
             }

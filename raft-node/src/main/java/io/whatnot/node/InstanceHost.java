@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The host of an instance in an application. It has the temporary folder, and gives each seat a {@link WhatnotNode}. */
@@ -28,6 +29,7 @@ final class InstanceHost implements Host {
     private final @Nullable TlsFiles tlsFiles;
     private final ElasticHost host;
     private volatile @Nullable WhatnotNode latest;
+    private volatile Supplier<String> waitsFor = () -> "";
 
     /**
      * Checks the settings, and begins to listen for the other instances.
@@ -85,11 +87,17 @@ final class InstanceHost implements Host {
     private Runnable startNode(NodeLog log, Seat.Owner owner) throws IOException {
         WhatnotNode node = WhatnotNode.ofSeat(config, audit, levelMax, log, owner);
         latest = node;
+        waitsFor = owner::waitsFor;
         return node::close;
     }
 
     NodeConfig config() {
         return config;
+    }
+
+    /** See {@link Seat.Owner#waitsFor}. */
+    String waitsFor() {
+        return waitsFor.get();
     }
 
     /** The node of the latest seat, which may be closed. */

@@ -1,0 +1,65 @@
+package io.whatnot.node;
+
+import io.whatnot.core.embedded.ElasticNode;
+import io.whatnot.core.engine.Engine;
+import io.whatnot.core.model.AuditRecord;
+import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.platform.Platform;
+import io.whatnot.core.wire.Leftovers;
+import io.whatnot.node.elastic.Instance;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** An instance of an elastic cluster, as the SDK in its process sees it. */
+final class EmbeddedInstance implements ElasticNode {
+    private final InstanceHost host;
+    private final String endpoint;
+    private final Instance instance;
+
+    /** Opens both ports, and begins to look for the cluster. */
+    EmbeddedInstance(Map<String, String> settings, Platform platform, @Nullable Consumer<AuditRecord> audit)
+            throws IOException {
+        this.host = InstanceHost.open(settings, audit, FeatureLevel.NEWEST);
+        this.endpoint = host.config().self().client();
+        try {
+            this.instance = new Instance(host.config().cluster(), endpoint, platform, host, FeatureLevel.NEWEST);
+        } catch (RuntimeException | Error e) {
+            host.close();
+            throw e;
+        }
+        try {
+            instance.start();
+        } catch (IOException | RuntimeException | Error e) {
+            instance.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public List<String> endpoints() {
+        return List.of(endpoint);
+    }
+
+    @Override
+    public Engine engine() {
+        return host.node().engine();
+    }
+
+    @Override
+    public String waitsFor() {
+        return host.waitsFor();
+    }
+
+    @Override
+    public void leave() {
+        instance.leave();
+    }
+
+    @Override
+    public void close() {
+        Leftovers.runWithoutThreadLocals(instance::close);
+    }
+}
