@@ -25,6 +25,7 @@
     <module>client-sdk/opentelemetry</module>
     <module>client-sdk</module>
     <module>raft-node</module>
+    <module>raft-node/embedded</module>
     <module>client-sdk/testing</module>
     <module>client-sdk/hessian</module>
     <module>client-sdk/spring</module>

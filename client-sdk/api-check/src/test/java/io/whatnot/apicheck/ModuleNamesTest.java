@@ -21,6 +21,7 @@ final class ModuleNamesTest {
             "client-sdk: io.whatnot.client",
             "raft-node: io.whatnot.node",
             "cli: io.whatnot.cli",
+            "embedded: io.whatnot.embedded",
             "hessian: io.whatnot.hessian",
             "opentelemetry: io.whatnot.opentelemetry",
             "samples: io.whatnot.samples",
