@@ -3,6 +3,9 @@ package io.whatnot.spring;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.Peers;
+import io.whatnot.client.Tls;
+import java.util.Optional;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -18,15 +21,18 @@ import org.springframework.integration.support.locks.LockRegistry;
 
 /** Makes the beans that the application has not made itself. */
 @AutoConfiguration
-@EnableConfigurationProperties(WhatnotProperties.class)
+@EnableConfigurationProperties({WhatnotProperties.class, ElasticProperties.class})
 public class WhatnotAutoConfiguration {
     /** For Spring. */
     public WhatnotAutoConfiguration() {}
 
+    /** Spring destroys beans after it has stopped all life cycles, so the manager outlasts the web server's last request. */
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
     NamespaceManager whatnot(
             WhatnotProperties properties,
+            ElasticProperties elastic,
+            ObjectProvider<Peers> peersBean,
             Environment environment,
             ApplicationEventPublisher events,
             ObjectProvider<WhatnotCustomizer> customizers) {
@@ -38,8 +44,18 @@ public class WhatnotAutoConfiguration {
             builder.name(application);
         }
         properties.applyTo(builder);
+        Optional<Peers> peers = properties.isLocal()
+                ? Optional.empty()
+                : Optional.ofNullable(peersBean.getIfAvailable()).or(elastic.peers()::create);
+        String secret = elastic.secret();
+        if (peers.isPresent()) {
+            properties.requireFitForPeers();
+            elastic.applyTo(builder, peers.get());
+        } else if (secret != null && !properties.isLocal() && !properties.tls().isOn()) {
+            builder.tls(ElasticProperties.checked("secret", () -> Tls.secret(secret)));
+        }
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
-        return properties.connect(builder);
+        return peers.isPresent() ? ElasticProperties.start(builder) : properties.connect(builder);
     }
 
     @Bean

@@ -17,7 +17,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param endpoints Nodes of the cluster, as host:port,host:port. For tests, "local" runs a cluster within this process.
  * @param name What the client calls itself; others see it. Default: the name of the application.
  * @param namespace The namespace that the application uses. Without it there are no beans for a namespace and for locks.
- * @param cluster The name of the cluster. Nodes of another one refuse the client. Default: any.
+ * @param cluster The name of the cluster. Nodes of another one refuse the client. Default: any. With peers it must be set.
  * @param sessionTtl How long locks outlive the last sign of life of this process: 1s to 1h.
  * @param requestTimeout How long a request may go without an answer: 1ms to 24h.
  * @param user The name to log in by. Needs a password and TLS.
@@ -133,6 +133,25 @@ public record WhatnotProperties(
         return millis % 3_600_000 == 0 ? value.toHours() + "h" : value.toSeconds() + "s";
     }
 
+    boolean isLocal() {
+        return LOCAL.equals(endpoints);
+    }
+
+    /** Checks what an instance of an elastic cluster needs. */
+    void requireFitForPeers() {
+        if (endpoints != null && !endpoints.isEmpty()) {
+            throw new WrongPropertyException(
+                    "both whatnot.endpoints and peers are set",
+                    "Remove whatnot.endpoints if the application's instances are the cluster. Otherwise remove"
+                            + " whatnot.peers.*, or the bean of the type Peers.");
+        }
+        if (cluster == null || cluster.isEmpty()) {
+            throw new WrongPropertyException(
+                    "whatnot.cluster is not set, but instances with peers need a name for their cluster",
+                    "Set the same name in all instances, such as whatnot.cluster=shop.");
+        }
+    }
+
     /** Connects.
      *
      * @throws WrongPropertyException if there are no endpoints, or something is wrong with them or with the files for TLS */
@@ -141,7 +160,8 @@ public record WhatnotProperties(
             throw new WrongPropertyException(
                     "whatnot.endpoints is not set",
                     "Name nodes of the cluster, such as whatnot.endpoints=10.0.0.5:7400,10.0.0.6:7400. For tests,"
-                            + " whatnot.endpoints=local runs a cluster within the process.");
+                            + " whatnot.endpoints=local runs a cluster within the process. If the application's instances are"
+                            + " the cluster, set whatnot.peers.kubernetes or whatnot.peers.dns instead.");
         }
         try {
             return endpoints.equals(LOCAL) ? builder.local() : builder.connect(endpoints);

@@ -1,5 +1,6 @@
 /**
- * Whatnot for Spring Boot. Set {@code whatnot.endpoints}, and the application has a {@link io.whatnot.client.NamespaceManager} and its health
+ * Whatnot for Spring Boot. Set {@code whatnot.endpoints}, or the {@linkplain io.whatnot.spring.ElasticProperties properties of an elastic
+ * cluster}, and the application has a {@link io.whatnot.client.NamespaceManager} and its health
  * and metrics. Set {@code whatnot.namespace} too, and it has a {@link io.whatnot.client.Namespace}, and locks for Spring Integration and
  * ShedLock if these are on the class path. {@link io.whatnot.spring.WhatnotProperties} lists the properties of the client, and {@code
  * whatnot.shedlock.expiry} is a {@link io.whatnot.spring.LeaseLockProvider.Expiry}.

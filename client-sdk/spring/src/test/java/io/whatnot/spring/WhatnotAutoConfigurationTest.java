@@ -166,7 +166,8 @@ final class WhatnotAutoConfigurationTest {
             }
         }
         assertThat(metadata)
-                .contains("\"whatnot.tls.authorities\"", "What the client calls itself", "\"whatnot.shedlock.expiry\"");
+                .contains("\"whatnot.tls.authorities\"", "What the client calls itself", "\"whatnot.shedlock.expiry\"")
+                .contains("\"whatnot.peers.trust-after\"");
     }
 
     // ---- health, metrics, events
@@ -184,7 +185,7 @@ final class WhatnotAutoConfigurationTest {
     }
 
     /** Its class is another in Spring Boot 4. */
-    private static String healthOf(ApplicationContext context) {
+    static String healthOf(ApplicationContext context) {
         Object indicator = context.getBean("whatnotHealthIndicator");
         Method health = Objects.requireNonNull(ReflectionUtils.findMethod(indicator.getClass(), "health"));
         ReflectionUtils.makeAccessible(health);

@@ -1,0 +1,212 @@
+package io.whatnot.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.Peers;
+import io.whatnot.core.model.Value;
+import io.whatnot.core.platform.Platform;
+import io.whatnot.core.wire.ClusterSecret;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.env.MapPropertySource;
+
+/** An application whose instances are the cluster. */
+@Timeout(120)
+final class ElasticPropertiesTest {
+    private final ApplicationContextRunner application = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(WhatnotAutoConfiguration.class))
+            .withPropertyValues("whatnot.cluster=shop");
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            peers.dns=localhost                                      | whatnot.peers.dns can't be used
+            peers.dns=localhost:7400 peers.trust-after=1ms           | whatnot.peers.trust-after can't be used
+            peers.dns=localhost:7400 peers.kubernetes=app=shop       | both whatnot.peers.kubernetes and whatnot.peers.dns
+            peers.kubernetes=app=shop peers.trust-after=30s          | works only with whatnot.peers.dns
+            peers.kubernetes=app=shop peers.port=0                   | whatnot.peers.port can't be used
+            peers.dns=localhost:7400 endpoints=127.0.0.1:1           | both whatnot.endpoints and peers
+            peers.dns=localhost:7400 cluster=                        | whatnot.cluster is not set
+            peers.dns=localhost:7400 address=shop                    | whatnot.address can't be used
+            peers.dns=localhost:7400 address=127.0.0.1:1 secret=open | the secret
+            endpoints=127.0.0.1:1 secret=open                        | whatnot.secret can't be used
+            """)
+    void aWrongPropertyIsNamed(String properties, String problem) {
+        application
+                .withPropertyValues(("whatnot." + properties.replace(" ", " whatnot.")).split(" ", -1))
+                .run(context -> assertThat(context.getStartupFailure())
+                        .hasStackTraceContaining(WrongPropertyException.class.getName())
+                        .hasStackTraceContaining(problem));
+    }
+
+    @Test
+    void aTestOfTheApplicationCanReplaceItsPeersByALocalCluster() {
+        application
+                .withPropertyValues(
+                        "whatnot.peers.kubernetes=app=shop",
+                        "whatnot.settings.raft.electionTimeoutMillis=500",
+                        "whatnot.endpoints=local")
+                .run(context -> {
+                    assertThat(context.getBean(NamespaceManager.class).namespaces())
+                            .isEmpty();
+                    assertThat(context.getBean(ElasticProperties.class).settings())
+                            .isEqualTo(Map.of("raft.electionTimeoutMillis", "500"));
+                });
+    }
+
+    @Test
+    @Tag("thorough")
+    void anInstanceServesUntilTheWebServerHasDrained() throws IOException {
+        Map<String, Object> secret =
+                Map.of("whatnot.secret", ClusterSecret.create("shop").text());
+        String endpoint = freeEndpoint();
+        List<Long> versionsWhileStopping = new ArrayList<>();
+        application
+                .withInitializer(context ->
+                        context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("file", secret)))
+                .withBean(Peers.class, () -> new Alone(endpoint))
+                .withBean(WebServer.class, versionsWhileStopping)
+                .run(context -> {
+                    NamespaceManager whatnot = context.getBean(NamespaceManager.class);
+                    context.getBean(WebServer.class).whatnot.set(whatnot);
+                    whatnot.namespace("shop").put("/x", Value.of("1"));
+                    assertThat(WhatnotAutoConfigurationTest.healthOf(context)).startsWith("UP");
+                });
+
+        assertThat(versionsWhileStopping).containsExactly(2L);
+    }
+
+    @Test
+    @Tag("thorough")
+    void healthSaysWhatTheInstanceWaitsFor() throws IOException {
+        String endpoint = freeEndpoint();
+        application
+                .withPropertyValues(
+                        "whatnot.peers.dns=" + endpoint.replace("127.0.0.1", "localhost"),
+                        "whatnot.address=" + endpoint)
+                .run(context -> {
+                    while (!WhatnotAutoConfigurationTest.healthOf(context).contains("whatnot found")) {
+                        Thread.sleep(50);
+                    }
+                    assertThat(WhatnotAutoConfigurationTest.healthOf(context)).startsWith("DOWN");
+                });
+    }
+
+    private static String freeEndpoint() throws IOException {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        for (int tries = 1; ; tries++) {
+            int port = ThreadLocalRandom.current().nextInt(20_000, 30_000);
+            try {
+                new ServerSocket(port, 1, loopback).close();
+                new ServerSocket(port + 1, 1, loopback).close();
+                return "127.0.0.1:" + port;
+            } catch (IOException e) {
+                if (tries == 100) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** A service of one instance, with its record in memory. */
+    private static final class Alone implements Peers, Platform.RecordStore {
+        private final String endpoint;
+        private Optional<Version> record = Optional.empty();
+        private int versions;
+
+        Alone(String endpoint) {
+            this.endpoint = endpoint;
+        }
+
+        @Override
+        public String service() {
+            return "one instance";
+        }
+
+        @Override
+        public String ownEndpoint() {
+            return endpoint;
+        }
+
+        @Override
+        public List<String> endpoints() {
+            return List.of(endpoint);
+        }
+
+        @Override
+        public Optional<RecordStore> recordOf(String cluster) {
+            return Optional.of(this);
+        }
+
+        @Override
+        public synchronized Optional<Version> read() {
+            return record;
+        }
+
+        @Override
+        public synchronized boolean create(String text) {
+            return record.isEmpty() && write(text);
+        }
+
+        @Override
+        public synchronized boolean replace(Version read, String text) {
+            return record.equals(Optional.of(read)) && write(text);
+        }
+
+        private boolean write(String text) {
+            record = Optional.of(new Version(text, Integer.toString(++versions)));
+            return true;
+        }
+    }
+
+    /** Stops last of all life cycles, so later than a web server, and still handles a request then. */
+    static final class WebServer implements SmartLifecycle {
+        final AtomicReference<NamespaceManager> whatnot = new AtomicReference<>();
+        private final List<Long> versions;
+
+        WebServer(List<Long> versions) {
+            this.versions = versions;
+        }
+
+        @Override
+        public void start() {}
+
+        @Override
+        public void stop() {
+            try {
+                versions.add(Objects.requireNonNull(whatnot.get())
+                        .namespace("shop")
+                        .put("/x", Value.of("2"))
+                        .version());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        @Override
+        public boolean isRunning() {
+            return true;
+        }
+
+        @Override
+        public int getPhase() {
+            return Integer.MIN_VALUE;
+        }
+    }
+}
