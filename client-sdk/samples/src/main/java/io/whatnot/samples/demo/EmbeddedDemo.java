@@ -4,11 +4,7 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.ElementView;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -27,7 +23,7 @@ public final class EmbeddedDemo {
     }
 
     private static boolean run(Path folder) throws IOException, InterruptedException {
-        List<String> endpoints = endpoints(4);
+        List<String> endpoints = FreeEndpoints.find(4);
         try (Stage stage = new Stage()) {
             for (int i = 0; i < 3; i++) {
                 start(stage, folder, endpoints, i);
@@ -74,26 +70,5 @@ public final class EmbeddedDemo {
 
     private static long number(ElementView element) {
         return Long.parseLong(element.value().text());
-    }
-
-    /** Endpoints of this machine that nobody listens at, nor at the port after each. */
-    private static List<String> endpoints(int count) throws IOException {
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        List<String> endpoints = new ArrayList<>();
-        List<ServerSocket> sockets = new ArrayList<>();
-        while (endpoints.size() < count) {
-            ServerSocket first = new ServerSocket(0, 1, loopback);
-            sockets.add(first);
-            try {
-                sockets.add(new ServerSocket(first.getLocalPort() + 1, 1, loopback));
-                endpoints.add("127.0.0.1:" + first.getLocalPort());
-            } catch (BindException | IllegalArgumentException e) {
-                // somebody has the next port, or there is none: another pair
-            }
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return endpoints;
     }
 }

@@ -114,6 +114,14 @@ final class Stage implements AutoCloseable {
         orders.flush();
     }
 
+    /** As {@code kill}: sends SIGTERM, and waits for the end. */
+    void terminate(String name) throws InterruptedException {
+        process(name).toHandle().destroy(); // unlike Process.destroy, this leaves its streams open
+        if (!process(name).waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            throw new IllegalStateException(name + " did not end within " + PATIENCE_SECONDS + " s");
+        }
+    }
+
     /** As {@code kill -9}. */
     void kill(String name) throws InterruptedException {
         process(name).destroyForcibly().waitFor();
