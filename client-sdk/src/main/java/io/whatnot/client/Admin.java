@@ -132,6 +132,18 @@ public interface Admin {
     }
 
     /**
+     * Vouches that no elastic instance runs which the instance at this client's first endpoint can't reach. That instance
+     * then founds the cluster, or goes on without a majority. <b>If you are wrong, there can be two clusters</b>, which grant
+     * the same locks. Needs no leader, and is not retried.
+     *
+     * @return the instance's name and what it did, in words
+     * @throws WhatnotException CONDITION_FAILED if the instance refuses; UNSUPPORTED if the node is not elastic
+     */
+    default String foundAcceptingTwoClusters() throws InterruptedException {
+        throw Unimplemented.method(this, "Admin.foundAcceptingTwoClusters()");
+    }
+
+    /**
      * The result of a restore.
      *
      * @param counts the number of restored objects, by kind

@@ -138,7 +138,8 @@ public final class WhatnotNode implements AutoCloseable {
                     config.cluster(),
                     hosts,
                     access.gatekeeper(),
-                    this::status);
+                    this::status,
+                    instance == null ? null : instance::found);
         } catch (IOException e) {
             throw new IOException(
                     "can't listen for clients at " + config.listenClient() + ": " + rootMessage(e)

@@ -67,7 +67,7 @@ final class Connection {
             converter = Seconds.class,
             paramLabel = "DURATION",
             description = "The time to wait for an answer of the cluster; default: 10s, 3s for status, and 60s for"
-                    + " member. For restore it is at least 60s.")
+                    + " member and found. For restore it is at least 60s.")
     private @Nullable Duration timeout;
 
     @Option(

@@ -68,6 +68,7 @@ public final class Whatnot {
             AccessCommands.CanI.class,
             AdminCommands.class,
             MemberCommands.class,
+            FoundCommand.class,
             BenchCommand.class,
             CertsCommand.class,
             SecretCommand.class,

@@ -38,6 +38,7 @@ final class ClientAdmin implements Admin {
     private final NamespaceManager whatnot;
     private final Function<String, Namespace> namespaces;
     private final Saving saving;
+    private final Founding founding;
     private final Requests requests;
     private final MembersReader members;
 
@@ -50,11 +51,13 @@ final class ClientAdmin implements Admin {
             NamespaceManager whatnot,
             Function<String, Namespace> namespaces,
             Saving saving,
+            Founding founding,
             Requests requests,
             MembersReader members) {
         this.whatnot = whatnot;
         this.namespaces = namespaces;
         this.saving = saving;
+        this.founding = founding;
         this.requests = requests;
         this.members = members;
     }
@@ -102,6 +105,11 @@ final class ClientAdmin implements Admin {
                 throw e;
             }
         }
+    }
+
+    @Override
+    public String foundAcceptingTwoClusters() throws InterruptedException {
+        return founding.send();
     }
 
     @Override

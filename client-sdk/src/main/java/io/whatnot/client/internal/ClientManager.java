@@ -198,6 +198,10 @@ public final class ClientManager implements NamespaceManager {
                 this,
                 this::named,
                 new Saving(this, requests, wire),
+                new Founding(
+                        wire,
+                        context.options().endpoints().get(0),
+                        context.options().requestMillis()),
                 other != null && other.get() instanceof ClientManager manager ? manager.requests : requests,
                 () -> new StatusReader(wire, context.scheduler(), MEMBERS_WAIT).members(endpoints()));
     }

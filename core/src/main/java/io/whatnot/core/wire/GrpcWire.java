@@ -115,6 +115,33 @@ public final class GrpcWire implements Wire {
     }
 
     @Override
+    public CompletableFuture<V1.FoundReply> found(String endpoint, long timeoutMillis) {
+        CompletableFuture<V1.FoundReply> reply = new CompletableFuture<>();
+        NodeChannel channel = channel(endpoint);
+        WhatnotGrpc.WhatnotStub stub =
+                stub(channel, bearer(channel)).withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
+        StreamObserver<V1.FoundReply> observer = new StreamObserver<>() {
+            @Override
+            public void onNext(V1.FoundReply value) {
+                reply.complete(value);
+            }
+
+            @Override
+            public void onError(Throwable error) {
+                reply.completeExceptionally(error);
+            }
+
+            @Override
+            public void onCompleted() {
+                reply.completeExceptionally(new IllegalStateException("the node sent no answer"));
+            }
+        };
+        Leftovers.runWithoutThreadLocals(
+                () -> Context.ROOT.run(() -> stub.found(V1.FoundRequest.getDefaultInstance(), observer)));
+        return reply;
+    }
+
+    @Override
     public void replaceConnection(String endpoint) {
         NodeChannel channel = channels.get(endpoint);
         if (channel != null) {

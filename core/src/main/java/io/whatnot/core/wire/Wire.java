@@ -1,5 +1,6 @@
 package io.whatnot.core.wire;
 
+import io.grpc.Status;
 import io.whatnot.core.protocol.v1.V1;
 import java.util.concurrent.CompletableFuture;
 
@@ -13,6 +14,11 @@ public interface Wire extends AutoCloseable {
 
     /** Asks a node for its status. */
     CompletableFuture<V1.StatusReply> status(String endpoint);
+
+    /** Makes the call {@code Found} once. The future fails with gRPC's status. */
+    default CompletableFuture<V1.FoundReply> found(String endpoint, long timeoutMillis) {
+        return CompletableFuture.failedFuture(Status.UNIMPLEMENTED.asException());
+    }
 
     /**
      * Makes later streams to the node use a new connection, because the present one may be dead without either side

@@ -23,9 +23,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Serves the protocol of docs/protocol.md to clients. Frames are dealt with on the event loops, which never block. */
 public final class ClientServer implements AutoCloseable {
@@ -61,6 +63,7 @@ public final class ClientServer implements AutoCloseable {
      * @param nodes the hosts whose nodes may forward operator commands
      * @param gatekeeper checks the credentials of callers
      * @param status supplies the node's status
+     * @param found gives an operator's word to the elastic instance; null for other nodes
      * @throws IOException if the address can't be listened at, usually because the port is taken
      */
     public ClientServer(
@@ -71,9 +74,11 @@ public final class ClientServer implements AutoCloseable {
             String cluster,
             NodeHosts nodes,
             Gatekeeper gatekeeper,
-            Supplier<V1.StatusReply> status)
+            Supplier<V1.StatusReply> status,
+            @Nullable Supplier<CompletableFuture<String>> found)
             throws IOException {
         listener = BoundedListener.forClients(limits.connectionsMax, engine::connectionRefused);
+        FoundCalls founding = new FoundCalls(engine, gatekeeper, status, found);
         NettyServerBuilder builder = listener.listen(NettyServerBuilder.forAddress(address, credentials))
                 .directExecutor()
                 .maxInboundMessageSize(FRAME_BYTES_MAX)
@@ -85,7 +90,8 @@ public final class ClientServer implements AutoCloseable {
                 .intercept(new LoginCalls())
                 .intercept(new Callers(
                         new Authenticator(cluster, nodes, gatekeeper), gatekeeper)) // the last interceptor runs first
-                .addService(LimitedMessages.of(new Service(engine, gatekeeper, listener, status).bindService()));
+                .addService(
+                        LimitedMessages.of(new Service(engine, gatekeeper, listener, status, founding).bindService()));
         try {
             server = builder.build().start();
         } catch (IOException e) {
@@ -138,12 +144,19 @@ public final class ClientServer implements AutoCloseable {
         private final Gatekeeper gatekeeper;
         private final BoundedListener listener;
         private final Supplier<V1.StatusReply> status;
+        private final FoundCalls founding;
 
-        Service(Engine engine, Gatekeeper gatekeeper, BoundedListener listener, Supplier<V1.StatusReply> status) {
+        Service(
+                Engine engine,
+                Gatekeeper gatekeeper,
+                BoundedListener listener,
+                Supplier<V1.StatusReply> status,
+                FoundCalls founding) {
             this.engine = engine;
             this.gatekeeper = gatekeeper;
             this.listener = listener;
             this.status = status;
+            this.founding = founding;
         }
 
         @Override
@@ -190,6 +203,11 @@ public final class ClientServer implements AutoCloseable {
                 reply.onError(
                         Status.UNAVAILABLE.withDescription(later.message()).asRuntimeException());
             }
+        }
+
+        @Override
+        public void found(V1.FoundRequest request, StreamObserver<V1.FoundReply> reply) {
+            founding.answer(Callers.current(), Callers.address(), reply);
         }
 
         @Override

@@ -92,7 +92,8 @@ final class ClientServerTest {
                 "test",
                 new NodeHosts(List::of, threads),
                 new Gatekeeper(engine, false, false, null, null, threads),
-                () -> engine.status().build());
+                () -> engine.status().build(),
+                null);
         engine.start();
     }
 

@@ -12,8 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code whatnot secret} prints only the secret to standard output. */
-final class SecretCommandTest {
+/** The commands for elastic instances, as far as they need no cluster. */
+final class ElasticCommandsTest {
     @TempDir
     Path folder;
 
@@ -24,6 +24,14 @@ final class SecretCommandTest {
         StringWriter err = new StringWriter();
         int code = Whatnot.run(new PrintWriter(out, true), new PrintWriter(err, true), List.of(arguments));
         return new Run(code, out.toString(), err.toString());
+    }
+
+    @Test
+    void foundExplainsItsRiskBeforeItConnects() {
+        Run run = run("found");
+
+        assertThat(run.code).isEqualTo(Whatnot.WRONG_USAGE);
+        assertThat(run.err).contains("second cluster", "--accept-two-clusters");
     }
 
     @Test

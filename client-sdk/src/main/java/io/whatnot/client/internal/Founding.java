@@ -1,0 +1,48 @@
+package io.whatnot.client.internal;
+
+import io.grpc.Status;
+import io.whatnot.client.Outcome;
+import io.whatnot.client.WhatnotException;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.wire.GrpcFailures;
+import io.whatnot.core.wire.Wire;
+import java.util.concurrent.ExecutionException;
+
+/** Sends an operator's word to one instance, once. If two instances got it, each could found a cluster. */
+record Founding(Wire wire, String endpoint, long timeoutMillis) {
+    String send() throws InterruptedException {
+        try {
+            V1.FoundReply reply = wire.found(endpoint, timeoutMillis).get();
+            return reply.getNode() + ": " + reply.getDone();
+        } catch (ExecutionException e) {
+            throw explained(e);
+        }
+    }
+
+    private WhatnotException explained(Throwable failure) {
+        Status status = Status.fromThrowable(failure);
+        String refuses = " refuses: " + status.getDescription();
+        return switch (status.getCode()) {
+            case FAILED_PRECONDITION -> refused(ErrorCode.CONDITION_FAILED, refuses);
+            case PERMISSION_DENIED -> refused(ErrorCode.PERMISSION_DENIED, refuses);
+            case UNAUTHENTICATED -> refused(ErrorCode.UNAUTHENTICATED, refuses);
+            case UNIMPLEMENTED ->
+                refused(
+                        ErrorCode.UNSUPPORTED,
+                        " is not the client port of an elastic instance. Other nodes found their cluster by themselves;"
+                                + " if they have lost their majority, see docs/operations.md");
+            default ->
+                new WhatnotException(
+                        ErrorCode.UNAVAILABLE,
+                        Outcome.UNKNOWN,
+                        endpoint + " did not answer: "
+                                + GrpcFailures.of(failure).message()
+                                + ". Check \"whatnot status\" before you ask another instance");
+        };
+    }
+
+    private WhatnotException refused(ErrorCode code, String why) {
+        return new WhatnotException(code, Outcome.NOT_APPLIED, endpoint + why);
+    }
+}
