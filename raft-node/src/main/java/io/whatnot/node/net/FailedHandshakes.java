@@ -6,14 +6,13 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.whatnot.core.wire.ClusterSecret;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import javax.net.ssl.SSLHandshakeException;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +32,13 @@ final class FailedHandshakes {
 
     /** The fatal alert protocol_version (RFC 8446, section 6). It tells a client in plain text that the port uses TLS. */
     private static final String TLS_ALERT = "15030300020246";
+
+    /**
+     * How the JDK and BoringSSL word a missing or refused certificate. Handshakes also fail in a healthy cluster, with
+     * other words, when a peer stops.
+     */
+    private static final Pattern REFUSAL =
+            Pattern.compile("certificate|unknown.ca|alert.*internal.error", Pattern.CASE_INSENSITIVE);
 
     private static final String ADVICE = ". If the cluster has a secret, give all instances and clients the same "
             + ClusterSecret.VARIABLE + "; otherwise check their settings for TLS";
@@ -58,7 +64,7 @@ final class FailedHandshakes {
         }
     }
 
-    private static String reason(Throwable failure) {
+    private void warnIfRefused(String host, Throwable failure) {
         Throwable telling = failure;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException) {
@@ -68,9 +74,12 @@ final class FailedHandshakes {
         }
         String text = String.valueOf(telling.getMessage()).replaceAll("\\p{Cntrl}", " "); // it may quote the peer
         text = text.substring(0, Math.min(text.length(), REASON_CHARACTERS_MAX));
-        return text.contains(ClusterSecret.VARIABLE)
-                ? text
-                : "one side does not accept the TLS of the other (" + text + ")" + ADVICE;
+        if (text.contains(ClusterSecret.VARIABLE)) {
+            warn(host, text);
+        } else if (telling instanceof CertificateException
+                || REFUSAL.matcher(text).find()) {
+            warn(host, "one side does not accept the certificate of the other (" + text + ")" + ADVICE);
+        }
     }
 
     /** Leaves the pipeline after the first bytes, unless it refuses them. */
@@ -97,10 +106,8 @@ final class FailedHandshakes {
             }
             if (tls != null) {
                 tls.handshakeFuture().addListener(handshake -> {
-                    // Not a time-out or a closed connection: those say nothing about the settings.
-                    if (handshake.cause() instanceof SSLHandshakeException failure
-                            && !(failure instanceof SslHandshakeTimeoutException)) {
-                        warn(host, reason(failure));
+                    if (!handshake.isSuccess()) {
+                        warnIfRefused(host, handshake.cause());
                     }
                 });
             }

@@ -90,7 +90,7 @@ final class SecretClusterTest {
                 assertRefused(plain.endpoint(0), SECRET, "does not use TLS");
             }
 
-            for (String why : List.of("does not accept the TLS", "it has no TLS", "this node has none")) {
+            for (String why : List.of("does not accept the certificate", "it has no TLS", "this node has none")) {
                 await().atMost(Duration.ofSeconds(60))
                         .untilAsserted(() -> assertThat(
                                         log.toString(StandardCharsets.UTF_8).lines())
