@@ -38,6 +38,7 @@ import io.whatnot.node.raft.elastic.Seat;
 import io.whatnot.node.raft.elastic.TemporaryFolder;
 import io.whatnot.node.raft.log.UsedFlag;
 import io.whatnot.node.raft.recovery.UnsafeRecoveryTool;
+import io.whatnot.node.raft.v1.ElasticMessages;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -137,7 +138,9 @@ class ArchitectureTest {
                 .that()
                 .resideOutsideOfPackage(RAFT)
                 .should()
-                .dependOnClassesThat(resideInAPackage(RAFT).and(not(belongToAnyOf(SHOWN))))
+                .dependOnClassesThat(resideInAPackage(RAFT)
+                        .and(not(belongToAnyOf(SHOWN)))
+                        .and(not(belongToAnyOf(ElasticMessages.class))))
                 .check(CLASSES);
     }
 

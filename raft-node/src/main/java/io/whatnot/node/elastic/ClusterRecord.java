@@ -70,7 +70,7 @@ record ClusterRecord(
         } catch (TextFormat.ParseException | IllegalArgumentException e) {
             throw new IOException(
                     "the cluster's record is damaged (" + e.getMessage() + "). Delete it while the cluster has a"
-                            + " leader, which writes it again, or while no instance runs",
+                            + " leader, which writes it again, or when no instance has run for the longest ttl of a session",
                     e);
         }
         throw new IOException("the cluster's record has format " + stored.getFormat() + ", and this version of"

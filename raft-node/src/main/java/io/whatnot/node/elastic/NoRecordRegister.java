@@ -96,7 +96,7 @@ final class NoRecordRegister implements Register {
                             + " Both may have granted the same locks",
                     other.endpoint());
             isClosed = true;
-            self.drop("its cluster was replaced");
+            self.stopReplica();
         }
     }
 

@@ -155,11 +155,11 @@ final class Participant {
     CompletableFuture<Boolean> close() {
         self.prepareToClose();
         return leave().thenCompose(left -> {
+                    isClosed = true;
                     seeker.stop();
                     return departure().endCluster();
                 })
                 .whenComplete((ended, failure) -> {
-                    isClosed = true;
                     self.closeSeat();
                     inOffice();
                 });

@@ -173,8 +173,8 @@ final class RecordRegister implements Register {
         if (!Generations.isNewer(its, generation)) {
             return false; // the read is stale, or the record was deleted and written again by a former leader
         }
-        LOG.error("the record names a newer cluster than the one that this instance leads; this one ends");
-        self.drop("its cluster was replaced");
+        LOG.warn("The record says that the cluster has gone on without this instance, which stops leading.");
+        self.stopReplica(); // the data stays until a newer leader answers, as it may be the last copy
         changed.run();
         return true;
     }

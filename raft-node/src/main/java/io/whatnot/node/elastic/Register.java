@@ -23,7 +23,7 @@ interface Register {
     /** Completes with true once a takeover would know {@link Self#topRevision}. */
     CompletableFuture<Boolean> keepTopRevision();
 
-    /** Looks whether another generation has taken this one's place, as after a false proof. If so, drops the data. */
+    /** Looks whether another generation has taken this one's place, as after a false proof. If so, stops the replica. */
     void lookForRival();
 
     void close();

@@ -41,6 +41,14 @@ record Report(
         return run.id().endpoint();
     }
 
+    /** The leader that it is in touch with, by check-ins or as a voter by Raft. */
+    @Nullable
+    MemberId leader() {
+        boolean votes =
+                replica == Replica.RUNNING && status.lineup().allVoters().contains(id());
+        return contact == null && votes ? status.leader() : contact;
+    }
+
     boolean isOf(Generation group) {
         return generation != null && generation.isGroupOf(group);
     }

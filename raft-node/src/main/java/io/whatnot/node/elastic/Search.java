@@ -142,7 +142,7 @@ final class Search {
         endpoints.remove(self.id().endpoint());
         return others.ask(endpoints, this::heard).thenApply(answers -> {
             hints = answers.reports()
-                    .flatMap(report -> Stream.ofNullable(report.contact()))
+                    .flatMap(report -> Stream.ofNullable(report.leader()))
                     .map(MemberId::endpoint)
                     .collect(Collectors.toSet());
             return answers;
@@ -177,7 +177,7 @@ final class Search {
     /** Empty if nobody has a leader. */
     private String whyNotJoined(Others.Answers answers) {
         for (Report report : answers.reports().toList()) {
-            MemberId leader = report.contact();
+            MemberId leader = report.leader();
             if (leader != null && isOfOurService(report)) {
                 String problem = answers.problems().get(leader.endpoint());
                 return problem == null

@@ -75,6 +75,7 @@ final class Seeker {
         MemberId known = self.replica() == Report.Replica.RUNNING ? status.leader() : null;
         boolean isNews = known != null && !known.equals(raftLeader);
         raftLeader = known;
+        doubtedSince = isNews ? null : doubtedSince;
         MemberId leader = isNews ? known : self.contact();
         if (self.id().equals(known)) {
             self.leads(status.lineup());
@@ -116,6 +117,7 @@ final class Seeker {
                     }
                     if (failure != null || answer.verdict() == Verdict.VERDICT_NONE || !isStillAs(sent)) {
                         self.outOfTouch();
+                        doubtedSince = null;
                         stepAfter(AGAIN_MILLIS_MIN);
                     } else {
                         obey(answer);

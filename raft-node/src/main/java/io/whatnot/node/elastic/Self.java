@@ -193,6 +193,9 @@ final class Self {
                 drop("a new cluster has begun");
             }
         }
+        if (ended != null && ended.clusterId() != its.clusterId()) {
+            ended = null;
+        }
         generation = its;
         contact = leader.id();
         members = leader.status().lineup().members().stream().sorted().toList();
@@ -238,11 +241,12 @@ final class Self {
     boolean seal(@Nullable Generation ending, long newBallot, long plannedRevision) {
         boolean knowsNewer = replica != Report.Replica.NONE
                 && (ending == null || Generations.isNewer(Objects.requireNonNull(generation), ending));
-        if (report().contact() != null || knowsNewer || (newBallot != 0 && newBallot <= ballot)) {
+        if (report().leader() != null || knowsNewer || (newBallot != 0 && newBallot <= ballot)) {
             return false;
         }
         stopReplica();
-        if (ending != null && (ended == null || Generations.isNewer(ending, ended))) {
+        if (ending != null
+                && (ended == null || ended.clusterId() != ending.clusterId() || ending.number() > ended.number())) {
             ended = ending;
         }
         ballot = Math.max(ballot, newBallot);

@@ -50,7 +50,7 @@ final class Succession {
     /** Completes with what was done, or fails with the reason. */
     CompletableFuture<String> execute(Roll all) {
         for (Report report : all.present()) {
-            MemberId leader = report.contact();
+            MemberId leader = report.leader();
             if (leader != null) {
                 throw new IllegalStateException(
                         "the instance " + report.endpoint() + " has a cluster, whose leader is " + leader.endpoint());

@@ -74,6 +74,10 @@ final class Takeover {
             return CompletableFuture.completedFuture("");
         }
         byTime.listed(listed);
+        if (self.report().leader() != null) {
+            seesLeader();
+            return CompletableFuture.completedFuture("");
+        }
         if (self.hasPromisedWithin(records == null ? Self.PROMISE_MILLIS : YIELD_MILLIS)) {
             return CompletableFuture.completedFuture("");
         }
@@ -114,6 +118,7 @@ final class Takeover {
         if (self.replica() != Report.Replica.NONE
                 && own != null
                 && own.clusterId() != generation.clusterId()
+                && Generations.isNewer(generation, own)
                 && loop.now() - since >= LEADERLESS_MILLIS) {
             self.drop("the record belongs to another cluster now");
         }

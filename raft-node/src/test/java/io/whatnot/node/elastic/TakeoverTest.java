@@ -92,6 +92,19 @@ class TakeoverTest {
     }
 
     @Test
+    void aLeaderThatWasPassedOverKeepsItsDataInCaseItIsTheLastCopy() {
+        World world = with(World.Kind.RECORD, 2);
+        SimulatedInstance old = world.leader().orElseThrow();
+        MemberId id = old.seat.id;
+        old.pause(30_000);
+        world.passUntil(() -> world.leader().isPresent());
+        world.leader().orElseThrow().kill();
+        world.settle();
+
+        assertThat(world.lineup().voters()).containsExactly(id);
+    }
+
+    @Test
     void ofTwoHalvesOnlyOneGoesOn() {
         World world = with(World.Kind.RECORD, 4);
         world.voters().subList(0, 2).forEach(it -> it.side = 1);
