@@ -117,7 +117,7 @@ public final class WhatnotNode implements AutoCloseable {
             }
             this.access = new AccessControl(config, engine, audit);
             opened.push(access::close);
-            NodeHosts hosts = hosts();
+            NodeHosts hosts = hosts(instance != null);
             this.server = server(transport, hosts, instance);
             opened.push(server::close);
             this.http = http(transport, hosts);
@@ -335,14 +335,15 @@ public final class WhatnotNode implements AutoCloseable {
     }
 
     /** The hosts of all known nodes, including nodes that joined later. */
-    private NodeHosts hosts() {
+    private NodeHosts hosts(boolean areElastic) {
         return new NodeHosts(
                 () -> log.members().stream()
                         .flatMap(member ->
                                 Stream.of(member.who().client(), member.who().raft()))
                         .filter(endpoint -> !endpoint.isEmpty())
                         .toList(),
-                reads);
+                reads,
+                areElastic);
     }
 
     private static String rootMessage(Throwable failure) {

@@ -266,7 +266,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
                 operator.close();
                 node.close();
             });
-            if (!nodeOptions.hasAcls()) {
+            if (administersInProcess(node)) {
                 manager.administerBy(operator); // nodes do not trust admin commands that come over the network
             }
             if (node.isElastic() && !clusterOptions.isEmpty()) {
@@ -288,15 +288,23 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
         return manager;
     }
 
-    /** Returns a factory of admin clients. Without access control, only clients in a node's process may administer. */
+    /**
+     * Without access control, only clients on a node's machine may administer. An elastic instance may have no data, and
+     * so no sessions; its cluster trusts it over the network.
+     */
+    private boolean administersInProcess(OwnNode node) {
+        return !nodeOptions.hasAcls() && !node.isElastic();
+    }
+
+    /** Returns a factory of admin clients. */
     private Supplier<NamespaceManager> administrator(OwnNode node) {
         ManagerBuilder client = new ManagerBuilder();
         client.name = name;
         client.cluster = cluster;
         client.requestTimeout = requestTimeout;
-        client.followLeader = node.isElastic() && nodeOptions.hasAcls();
+        client.followLeader = node.isElastic();
         client.loggers = loggers;
-        if (!nodeOptions.hasAcls()) {
+        if (administersInProcess(node)) {
             return () -> build(client.options(InProcessWire.ENDPOINT), node.wire(), namespace -> {}, () -> {});
         }
         client.tls = tls;

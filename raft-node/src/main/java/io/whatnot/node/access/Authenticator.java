@@ -41,7 +41,7 @@ public final class Authenticator {
     public Peer identify(@Nullable InetAddress address, @Nullable SSLSession session, @Nullable String authorization)
             throws TokenException {
         X509Certificate certificate = certificate(session);
-        Origin origin = certificate != null && gatekeeper.hasSecret() ? Origin.SECRET : nodes.originOf(address);
+        Origin origin = originOf(address, session != null, certificate);
         if (authorization != null && gatekeeper.isOn()) {
             if (!authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
                 throw gatekeeper.unknown();
@@ -66,6 +66,16 @@ public final class Authenticator {
         }
         boolean isNode = TlsFiles.isNode(certificate, cluster);
         return new Peer(origin, isNode ? "" : commonName(certificate), isNode, Peer.FOR_GOOD, 0);
+    }
+
+    /** Whoever could join an elastic cluster could also lead it. So such a caller counts as on a node's machine. */
+    private Origin originOf(@Nullable InetAddress address, boolean hasTls, @Nullable X509Certificate certificate) {
+        if (certificate != null && gatekeeper.hasSecret()) {
+            return Origin.SECRET;
+        }
+        boolean couldJoin =
+                nodes.areElastic() && (!hasTls || (certificate != null && TlsFiles.isNode(certificate, cluster)));
+        return couldJoin ? Origin.HERE : nodes.originOf(address);
     }
 
     /** Rejects a connection without a client certificate. The handshake has verified a certificate that was sent. */

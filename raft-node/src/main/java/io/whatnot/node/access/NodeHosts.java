@@ -21,6 +21,7 @@ public final class NodeHosts {
 
     private final Supplier<List<String>> endpoints;
     private final Executor resolver;
+    private final boolean areElastic;
     private final AtomicBoolean resolving = new AtomicBoolean();
     private volatile Set<InetAddress> addresses;
 
@@ -31,9 +32,19 @@ public final class NodeHosts {
      * @param resolver runs later lookups in the background
      */
     public NodeHosts(Supplier<List<String>> endpoints, Executor resolver) {
+        this(endpoints, resolver, false);
+    }
+
+    /** @param areElastic whether the nodes are elastic instances, which any host may add to */
+    public NodeHosts(Supplier<List<String>> endpoints, Executor resolver, boolean areElastic) {
+        this.areElastic = areElastic;
         this.endpoints = endpoints;
         this.resolver = resolver;
         this.addresses = resolve();
+    }
+
+    boolean areElastic() {
+        return areElastic;
     }
 
     /** Classifies a connection by its remote address. */

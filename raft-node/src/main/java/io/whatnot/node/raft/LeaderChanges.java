@@ -24,6 +24,11 @@ final class LeaderChanges {
         return sinceMillis;
     }
 
+    /** The voters have changed, which explains the latest changes of the leader. */
+    synchronized void votersChanged() {
+        changes.clear();
+    }
+
     /** Records the leader of a term. Returns advice if the last minute had many leader changes, else null. */
     synchronized @Nullable String leaderIn(long term, long nowNanos) {
         if (term == lastTerm) {

@@ -63,6 +63,7 @@ final class LogStateMachine extends StateMachineAdapter {
     /** The tasks that failed after the last entry, so that a repeated failure is logged only once. */
     private final Set<String> failing = new HashSet<>();
 
+    private List<String> loggedVoters = List.of();
     private volatile @Nullable String followed;
     private volatile boolean leads;
     private volatile boolean hasKnownLeader;
@@ -257,9 +258,16 @@ final class LogStateMachine extends StateMachineAdapter {
 
     @Override
     public void onConfigurationCommitted(Configuration configuration) {
-        List<String> voters =
-                configuration.listPeers().stream().map(this::describe).sorted().toList();
-        LOG.info("The voters are {}.", voters);
+        List<String> voters = configuration.listPeers().stream()
+                .map(PeerId::toString)
+                .sorted()
+                .toList();
+        // JRaft repeats a configuration, and a new member replays those whose voters are long gone.
+        if (!voters.equals(loggedVoters) && rules.members().containsAll(voters)) {
+            loggedVoters = voters;
+            changes.votersChanged();
+            LOG.info("The voters are {}.", voters.stream().map(rules::describe).toList());
+        }
     }
 
     private String describe(PeerId member) {

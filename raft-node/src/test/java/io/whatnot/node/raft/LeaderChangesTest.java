@@ -38,6 +38,14 @@ class LeaderChangesTest {
     }
 
     @Test
+    void leadersThatLeaveAreNoReason() {
+        for (int term = 1; term < 100; term++) {
+            assertThat(changes.leaderIn(term, term)).isNull();
+            changes.votersChanged();
+        }
+    }
+
+    @Test
     void theSameLeaderHeardOfAgainIsNoChange() {
         for (int i = 0; i < 100; i++) {
             assertThat(changes.leaderIn(7, i)).isNull();
