@@ -73,6 +73,14 @@ class ElasticModelTest {
                         Promise.ONE_GENERATION_COMMITS,
                         withRecord(3, 3).with(1, TAKEOVERS).with(1, REQUESTS));
             case SEAL_BARS_THE_GENERATION -> new Need(Promise.ONE_GENERATION_COMMITS, alone.with(2, TAKEOVERS));
+            case HEIR_IS_A_VOTER, NO_RECORD_NEEDS_ALL_VOTERS ->
+                new Need(
+                        Promise.ONE_GENERATION_COMMITS,
+                        withoutRecord(3, 2).with(2, TAKEOVERS).withLearners());
+            case READ_ASKS_BOTH_HALVES ->
+                new Need(
+                        Promise.READS_ARE_CURRENT,
+                        withRecord(2, 2).with(1, TAKEOVERS).with(1, CHANGES));
             case NEWEST_HEIR -> silentLoss(withRecord(3, 3).with(1, TAKEOVERS).with(1, REQUESTS));
             case LOSSLESS_NEEDS_HEIR_OF_THE_GENERATION, LOSSLESS_COUNTS_ONE_GENERATION ->
                 silentLoss(withRecord(3, 2).with(2, TAKEOVERS).withLearners());
@@ -88,7 +96,7 @@ class ElasticModelTest {
             case END_SEALS -> unlisted(alone.with(1, CLEAN_ENDS).with(1, REQUESTS));
             case END_ONLY_ALONE -> unlisted(withRecord(3, 3).with(1, CLEAN_ENDS).with(1, ELECTIONS));
             case END_HAS_GENERATION ->
-                unlisted(alone.with(1, CLEAN_ENDS).with(1, TAKEOVERS).withLearners());
+                unlisted(alone.with(1, CLEAN_ENDS).with(1, TAKEOVERS).withFalseProof());
             case END_KEEPS_TTL_OF_HOLDERS, END_KEEPS_TTL_UNLESS_SERVING ->
                 new Need(Promise.TTL_IS_KEPT, longTtl.with(1, CLEAN_ENDS).with(1, TAKEOVERS));
         };
@@ -177,6 +185,19 @@ class ElasticModelTest {
                         .with(2, TAKEOVERS)
                         .with(1, ORDERS)
                         .withLearners(),
+                // takeovers without a record
+                withoutRecord(4, 3)
+                        .with(1, ELECTIONS)
+                        .with(1, CHANGES)
+                        .with(2, TAKEOVERS)
+                        .withLearners(),
+                withoutRecord(3, 2)
+                        .with(2, ELECTIONS)
+                        .with(2, CHANGES)
+                        .with(2, TAKEOVERS)
+                        .withLearners(),
+                // four voters, of which two are enough for a takeover without proof
+                withRecord(4, 4).with(1, ELECTIONS).with(1, CHANGES).with(1, TAKEOVERS),
                 // false proof
                 withRecord(3, 3)
                         .with(2, ELECTIONS)

@@ -10,19 +10,19 @@ import org.jspecify.annotations.Nullable;
  * @param heir the set with its first voter
  * @param epoch a leader whose state has a lower epoch begins this one; stands for the first revision
  * @param isLossless whether the taker found that the heir has all committed entries
- * @param despiteFalseProof the heir's log, if a listed voter that counted as dead still ran. Only for {@link Promises}
+ * @param despiteSurvivors the heir's log, if a listed voter was neither sealed nor dead. Only for {@link Promises}
  */
 record Generation(
         int number,
         int heir,
         int epoch,
         boolean isLossless,
-        @Nullable Log despiteFalseProof) {
+        @Nullable Log despiteSurvivors) {
     static final Generation NONE = new Generation(0, 0, 0, false, null);
 
     long fingerprint() {
         return mix(
                 mix(mix(number, heir), 2L * epoch + (isLossless ? 1 : 0)),
-                despiteFalseProof == null ? -1 : despiteFalseProof.fingerprint());
+                despiteSurvivors == null ? -1 : despiteSurvivors.fingerprint());
     }
 }

@@ -53,8 +53,8 @@ final class Model {
         members.addTo(steps, world);
         if (design.bounds().hasRecord()) {
             record.addTo(steps, world);
-            takeovers.addTo(steps, world);
         }
+        takeovers.addTo(steps, world);
         return steps;
     }
 

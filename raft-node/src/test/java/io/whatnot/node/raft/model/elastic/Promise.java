@@ -8,7 +8,7 @@ enum Promise {
     NOTHING_LOST,
     /** A member that drops its data is no voter of the committed configuration. */
     VOTERS_KEEP_THEIR_DATA,
-    /** If nobody crashes, the members that have not left can elect a leader, or take over without loss. */
+    /** If nobody crashes, the members that have not left can elect a leader, or take over with all voters. */
     CAN_GO_ON,
     /** Each running voter of the committed configuration is listed, and nothing is committed after a clean end. */
     VOTERS_ARE_LISTED,
@@ -18,6 +18,8 @@ enum Promise {
     TTL_IS_KEPT,
     /** A generation commits nothing after the record has the next one. */
     ONE_GENERATION_COMMITS,
+    /** A leader that can confirm its lead for a read has all committed entries, and no later generation has begun. */
+    READS_ARE_CURRENT,
     /** A later generation serves a higher epoch, or the same epoch with all entries that an earlier one has served. */
     LOSS_HAS_HIGHER_EPOCH
 }

@@ -1,6 +1,8 @@
 package io.whatnot.node.raft.model.elastic;
 
+import io.whatnot.node.raft.model.elastic.Member.Life;
 import io.whatnot.node.raft.model.elastic.World.Past;
+import java.util.Arrays;
 
 /** Notes what happens in a world, and finds the {@link Promise} that it breaks. */
 final class Promises {
@@ -32,7 +34,7 @@ final class Promises {
         if (isTooLate(world, number, log)) {
             world.breaks(Promise.ONE_GENERATION_COMMITS);
         }
-        if (number == world.record.generation().number() && world.record.listed() == 0) {
+        if (design.bounds().hasRecord() && number == world.record.generation().number() && world.record.listed() == 0) {
             world.breaks(Promise.VOTERS_ARE_LISTED);
         }
         boolean serves = design.serves(leader);
@@ -43,15 +45,14 @@ final class Promises {
     }
 
     /**
-     * False proof excuses only the generation that it was about. After a takeover without loss, it excuses only entries
+     * False proof excuses the generation that it was about. A takeover without loss and without proof excuses only entries
      * that the heir has: a member may have acknowledged them before it was sealed.
      */
     private static boolean isTooLate(World world, int number, Log committed) {
         for (Generation next : world.generations) {
-            Log inherited = next.despiteFalseProof();
-            boolean isExcused = inherited != null && (!next.isLossless() || inherited.startsWith(committed));
-            if (next.number() == number + 1 && !isExcused) {
-                return true;
+            Log inherited = next.despiteSurvivors();
+            if (next.number() == number + 1 && (inherited == null || !inherited.startsWith(committed))) {
+                return !wasFalselyProvenDead(world, number);
             }
         }
         return false;
@@ -66,7 +67,9 @@ final class Promises {
                 && switch (promise) {
                     case ONE_LEADER, NOTHING_LOST, ONE_GENERATION_COMMITS -> true; // only a step can break these
                     case VOTERS_KEEP_THEIR_DATA -> (voters & world.dropped) == 0;
-                    case CAN_GO_ON -> hasRecord || world.spent(Budget.CRASHES) > 0 || canGoOn(world);
+                    case CAN_GO_ON ->
+                        hasRecord || world.spent(Budget.CRASHES) + world.spent(Budget.TAKEOVERS) > 0 || canGoOn(world);
+                    case READS_ARE_CURRENT -> readsAreCurrent(world);
                     case VOTERS_ARE_LISTED ->
                         !hasRecord
                                 || record.listed() == 0
@@ -75,6 +78,34 @@ final class Promises {
                     case TTL_IS_KEPT -> !world.clientCountsOnLongTtl || record.hasLongTtl();
                     case LOSS_HAS_HIGHER_EPOCH -> lossesHaveHigherEpochs(world);
                 };
+    }
+
+    private boolean readsAreCurrent(World world) {
+        for (int id : Ids.in(world.all(Life.RUNNING))) {
+            Member leader = world.member(id);
+            int number = leader.generation.number();
+            if (design.serves(leader)
+                    && (!leader.committed.startsWith(world.past(number).committed())
+                            || (world.lastLed() > number && !wasFalselyProvenDead(world, number)))
+                    && canConfirmItsLead(world, leader)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean wasFalselyProvenDead(World world, int number) {
+        return Arrays.stream(world.generations)
+                .anyMatch(next -> next.number() == number + 1 && next.despiteSurvivors() != null && !next.isLossless());
+    }
+
+    private boolean canConfirmItsLead(World world, Member leader) {
+        int followers = 0;
+        for (int id : Ids.in(world.runningIn(leader.generation))) {
+            followers |= world.member(id).term <= leader.term ? Ids.only(id) : 0;
+        }
+        Voters voters = leader.log.voters();
+        return (design.has(Rule.READ_ASKS_BOTH_HALVES) ? voters : Voters.of(voters.current())).isQuorum(followers);
     }
 
     private static boolean lossesHaveHigherEpochs(World world) {
@@ -101,10 +132,11 @@ final class Promises {
                 return true;
             }
         }
-        int heir = Ids.in(TakeoverSteps.newest(world, living))[0];
+        Roll roll = new Roll(design, world, living);
+        int newest = Ids.in(roll.newestOf(living))[0];
         return design.has(Rule.TAKEOVER_WITHOUT_DEATHS)
-                && hasInheritedItsRemoval(world.member(heir).log, heir)
-                && TakeoverSteps.isLossless(design, world, living, heir);
+                && hasInheritedItsRemoval(world.member(newest).log, newest)
+                && roll.hasAllVoters();
     }
 
     /** The only case that may need a takeover: a leader has completed its own removal, which an earlier one began. */

@@ -118,7 +118,7 @@ final class RecordSteps {
         return world;
     }
 
-    private void replace(World world, Version version) {
+    void replace(World world, Version version) {
         if (version.equals(world.record) && !design.has(Rule.EACH_WRITE_DIFFERS)) {
             return;
         }

@@ -45,7 +45,7 @@ enum Rule {
     TTL_BEFORE_GRANT,
 
     // ---- takeovers
-    /** Each listed voter has answered or has ended. */
+    /** Each listed voter has answered or has ended, unless nothing is lost. */
     PROOF,
     /** The members that answer stop voting and acknowledging. */
     SEAL,
@@ -53,6 +53,12 @@ enum Rule {
     SEAL_BARS_THE_GENERATION,
     /** The heir has the newest log of the sealed members. */
     NEWEST_HEIR,
+    /** If all voters are sealed, the heir is one of them. Without a record, the next takeover then meets it. */
+    HEIR_IS_A_VOTER,
+    /** Without a record, a takeover needs all voters, even if fewer meet each majority. */
+    NO_RECORD_NEEDS_ALL_VOTERS,
+    /** In a joint configuration, a read needs both majorities. JRaft by itself asks only the new voters. */
+    READ_ASKS_BOTH_HALVES,
     /** Nothing is lost only if the heir's data is of the record's generation. */
     LOSSLESS_NEEDS_HEIR_OF_THE_GENERATION,
     /** Only sealed members with data of that generation count. */

@@ -23,12 +23,10 @@ final class TakeoverSteps {
 
     void addTo(List<Step> steps, World world) {
         if (design.allows(world, Budget.TAKEOVERS)) {
-            for (int reached : Ids.subsets(world.living())) {
-                int heirs = reached == 0
-                        ? world.newcomer()
-                        : design.has(Rule.NEWEST_HEIR) ? newest(world, reached) : reached;
-                for (int heir : Ids.in(heirs)) {
-                    takeOver(steps, world, reached | Ids.only(heir), heir);
+            for (int living : Ids.subsets(world.living())) {
+                int reached = living == 0 ? world.newcomer() : living;
+                if (reached != 0) {
+                    takeOver(steps, new Roll(design, world, reached));
                 }
             }
         }
@@ -39,67 +37,64 @@ final class TakeoverSteps {
         }
     }
 
-    /** The members with the newest generation, last term and last index. */
-    static int newest(World world, int members) {
-        int newest = members;
-        for (int id : Ids.in(members)) {
-            for (int other : Ids.in(members)) {
-                int ahead = world.member(other).generation.number()
-                        - world.member(id).generation.number();
-                if (ahead > 0 || (ahead == 0 && world.member(other).log.isNewerThan(world.member(id).log))) {
-                    newest &= ~Ids.only(id);
-                }
+    private void takeOver(List<Step> steps, Roll roll) {
+        for (int heir : Ids.in(roll.heirs())) {
+            if (design.bounds().hasRecord()) {
+                byRecord(steps, roll, heir);
+            } else if (roll.hasAllVoters() || (roll.isLossless() && !design.has(Rule.NO_RECORD_NEEDS_ALL_VOTERS))) {
+                byBallot(steps, roll, heir);
             }
         }
-        return newest;
     }
 
-    private void takeOver(List<Step> steps, World world, int reached, int heir) {
+    /** A takeover without loss needs no proof, so the missing voters go on running. */
+    private void byRecord(List<Step> steps, Roll roll, int heir) {
+        World world = roll.world();
         Version read = world.record;
-        World next = world.copySpending(Budget.TAKEOVERS);
-        for (int id : Ids.in(design.has(Rule.SEAL) ? reached : Ids.only(heir))) {
-            seal(next, id, read.generation().number());
-        }
-        int missing = read.listed() & world.living() & ~reached;
-        boolean isProofTrue = design.has(Rule.PROOF) && !design.bounds().hasFalseProof();
-        for (int id : Ids.in(isProofTrue ? missing : 0)) {
+        World next = sealAll(roll, heir);
+        boolean isLossless = roll.isLossless();
+        int unproven = read.listed() & world.living() & ~roll.reached();
+        boolean isExcused = isLossless || design.bounds().hasFalseProof();
+        for (int id : Ids.in(isExcused || !design.has(Rule.PROOF) ? 0 : unproven)) {
             next.reset(id, Life.ENDED);
         }
-        boolean isLossless = isLossless(design, world, reached, heir);
-        int lastEpoch = design.has(Rule.EPOCH_FROM_THE_RECORD)
-                ? read.generation().epoch()
-                : world.member(heir).log.epoch();
+        Log inherited = world.member(heir).log;
+        int lastEpoch =
+                design.has(Rule.EPOCH_FROM_THE_RECORD) ? read.generation().epoch() : inherited.epoch();
         Generation generation = new Generation(
                 read.generation().number() + 1,
                 Ids.only(heir),
                 isLossless ? read.generation().epoch() : lastEpoch + 1,
                 isLossless,
-                missing != 0 && design.bounds().hasFalseProof() ? world.member(heir).log : null);
+                unproven != 0 && isExcused ? inherited : null);
         Version version = new Version(
                 generation,
                 design.has(Rule.TAKEOVER_RESETS_TERM) ? 0 : read.term(),
                 Ids.only(heir),
                 design.has(Rule.TAKEOVER_KEEPS_TTL) && read.hasLongTtl());
         Kind kind = isLossless ? Kind.TAKE_OVER_WITHOUT_LOSS : Kind.TAKE_OVER;
-        record.write(steps, new Step(kind, Ids.only(heir), reached, next), version);
+        record.write(steps, new Step(kind, Ids.only(heir), roll.reached(), next), version);
     }
 
-    static boolean isLossless(Design design, World world, int sealed, int heir) {
-        int generation = world.member(heir).generation.number();
-        Voters voters = world.member(heir).log.voters();
-        int others = voters.all();
-        for (int id : Ids.in(sealed)) {
-            if (world.member(id).generation.number() == generation
-                    || !design.has(Rule.LOSSLESS_COUNTS_ONE_GENERATION)) {
-                others &= ~Ids.only(id);
-            }
+    /**
+     * Without a record, a later ballot cancels an earlier one only in the members that it reaches. Here, the record only
+     * numbers the ballots; no member reads it.
+     */
+    private void byBallot(List<Step> steps, Roll roll, int heir) {
+        World next = sealAll(roll, heir);
+        int ballot = next.record.generation().number() + 1;
+        Generation generation =
+                new Generation(ballot, Ids.only(heir), roll.newest().generation.epoch() + 1, false, null);
+        record.replace(next, new Version(generation, 0, 0, false));
+        steps.add(new Step(Kind.TAKE_OVER, Ids.only(heir), roll.reached(), next));
+    }
+
+    private World sealAll(Roll roll, int heir) {
+        World next = roll.world().copySpending(Budget.TAKEOVERS);
+        for (int id : Ids.in(design.has(Rule.SEAL) ? roll.reached() : Ids.only(heir))) {
+            seal(next, id, next.record.generation().number());
         }
-        return (generation == world.record.generation().number()
-                        || !design.has(Rule.LOSSLESS_NEEDS_HEIR_OF_THE_GENERATION))
-                && (voters.all() != 0 || !design.has(Rule.LOSSLESS_NEEDS_VOTERS))
-                && (!Voters.isMajority(others, voters.current())
-                        || (voters.isJoint() && !design.has(Rule.LOSSLESS_COUNTS_NEW_VOTERS)))
-                && (!Voters.isMajority(others, voters.old()) || !design.has(Rule.LOSSLESS_COUNTS_OLD_VOTERS));
+        return next;
     }
 
     private void seal(World world, int id, int generation) {
