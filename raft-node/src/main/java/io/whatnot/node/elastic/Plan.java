@@ -31,6 +31,8 @@ final class Plan {
     /** How long a voter that leaves waits for its successor. */
     private static final long SUCCESSOR_MILLIS = 10_000;
 
+    private static final long SLOW_LEARNER_MILLIS = 30_000;
+
     /** A change, and its reason for the log. */
     record Step(Kind kind, MemberId member, String reason) {}
 
@@ -108,9 +110,12 @@ final class Plan {
                 .toList();
     }
 
+    /** A silent learner may just be slow, and would have to copy all data again. So it stays while there is room. */
     private Optional<Step> removeLearner() {
+        long patienceMillis = lineup.learners().size() > LEARNERS ? Roster.SILENT_MILLIS : SLOW_LEARNER_MILLIS;
         return lineup.learners().stream()
-                .filter(learner -> roster.isSilent(learner) || isLeaving(learner))
+                .filter(learner ->
+                        roster.isSilentFor(patienceMillis, learner) || ended.contains(learner) || isLeaving(learner))
                 .sorted()
                 .findFirst()
                 .map(learner -> new Step(Kind.REMOVE_LEARNER, learner, whyUseless(learner)));

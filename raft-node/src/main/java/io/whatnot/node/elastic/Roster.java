@@ -197,15 +197,19 @@ final class Roster {
     }
 
     boolean isSilent(MemberId member) {
+        return isSilentFor(SILENT_MILLIS, member);
+    }
+
+    boolean isSilentFor(long millis, MemberId member) {
         if (member.equals(leader)) {
             return false;
         }
         long now = loop.now();
         return isGone(member)
-                || (now - attentiveSince >= SILENT_MILLIS
+                || (now - attentiveSince >= millis
                         && of(member)
-                                .map(entry -> now - entry.followedAt >= SILENT_MILLIS
-                                        || now - entry.progressAt >= STUCK_MILLIS)
+                                .map(entry ->
+                                        now - entry.followedAt >= millis || now - entry.progressAt >= STUCK_MILLIS)
                                 .orElse(true));
     }
 

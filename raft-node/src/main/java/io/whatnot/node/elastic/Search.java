@@ -31,7 +31,7 @@ final class Search {
     private static final int SAMPLE = 8;
 
     /** A shorter time without a leader is not worth a warning. */
-    private static final long QUIET_MILLIS = 2_000;
+    private static final long QUIET_MILLIS = 4_000;
 
     private final Loop loop;
     private final Self self;
@@ -86,12 +86,20 @@ final class Search {
                 ? ask(Set.of()).thenApply(answers -> "")
                 : CompletableFuture.completedFuture(this).thenCompose(Search::roundWithPlatform);
         outcome.exceptionally(Loop::reason).thenAccept(problem -> {
-            if (!isOver && !problem.isEmpty() && loop.now() - begunAt >= QUIET_MILLIS) {
-                trouble.is(problem);
+            if (!isOver && !problem.isEmpty()) {
+                report(problem);
             }
             long pause = self.replica() == Report.Replica.NONE ? CLIENT_PAUSE_MILLIS : MEMBER_PAUSE_MILLIS;
             loop.after(isQuick ? QUICK_PAUSE_MILLIS : random.nextLong(pause / 2, 3 * pause / 2), this::round);
         });
+    }
+
+    private void report(String problem) {
+        if (loop.now() - begunAt < QUIET_MILLIS) {
+            trouble.mayBe(problem);
+        } else {
+            trouble.is(problem);
+        }
     }
 
     /** The members are asked meanwhile, so that a platform that is down or slow does not keep them apart. */

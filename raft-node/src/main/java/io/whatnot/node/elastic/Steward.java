@@ -93,7 +93,7 @@ final class Steward {
         tickedAt = loop.now();
         roster.forgetOld();
         if (isInOffice()) {
-            inquire(self.status().lineup().voters());
+            inquire(self.status().lineup().members());
             if (loop.now() - lookedAt >= RIVAL_MILLIS) {
                 lookedAt = loop.now();
                 register.lookForRival();
@@ -101,15 +101,15 @@ final class Steward {
         }
     }
 
-    /** Asks the platform about silent voters. */
-    private void inquire(Set<MemberId> voters) {
-        ended.retainAll(voters);
-        for (MemberId voter : voters) {
-            if (roster.isSilent(voter) && !ended.contains(voter) && inquiring.add(voter)) {
-                others.fateOf(runOf(voter)).thenAccept(fate -> {
-                    loop.after(CHECK_IN_MILLIS, () -> inquiring.remove(voter));
+    /** Asks the platform about silent members. */
+    private void inquire(Set<MemberId> members) {
+        ended.retainAll(members);
+        for (MemberId member : members) {
+            if (roster.isSilent(member) && !ended.contains(member) && inquiring.add(member)) {
+                others.fateOf(runOf(member)).thenAccept(fate -> {
+                    loop.after(CHECK_IN_MILLIS, () -> inquiring.remove(member));
                     if (fate.hasEnded()) {
-                        ended.add(voter);
+                        ended.add(member);
                     }
                 });
             }
@@ -168,7 +168,7 @@ final class Steward {
     boolean isLast() {
         Report own = self.report();
         return isSettled(own)
-                && own.status().lineup().members().equals(Set.of(id))
+                && own.status().lineup().voters().equals(Set.of(id))
                 && !new Plan(own, roster, ended).hasSuccessorInSight();
     }
 

@@ -40,6 +40,10 @@ final class Takeover {
     /** When anybody last had a leader, or the record began a generation. */
     private long since;
 
+    /** When too few voters for an election were last seen. */
+    private long tooFewAt;
+
+    private long consideredAt;
     private @Nullable Generation recorded;
 
     Takeover(
@@ -56,6 +60,8 @@ final class Takeover {
         this.byTime = new TimeGrounds(loop, self, trustedAfter);
         this.random = random;
         this.since = loop.now();
+        this.tooFewAt = since;
+        this.consideredAt = since;
     }
 
     void seesLeader() {
@@ -69,6 +75,10 @@ final class Takeover {
      * @return why this instance must wait; empty if a generation has begun
      */
     CompletableFuture<String> consider(Set<String> listed, Records.Read read, Others.Answers some) {
+        if (loop.now() - consideredAt >= LEADERLESS_MILLIS) {
+            since = loop.now(); // this process or its platform stood still, and anything may have happened
+        }
+        consideredAt = loop.now();
         ClusterRecord record = read.record();
         if (record != null && heeds(record)) {
             return CompletableFuture.completedFuture("");
@@ -137,7 +147,9 @@ final class Takeover {
     private CompletableFuture<Roll> requireGrounds(Grounds grounds, @Nullable ClusterRecord record, Roll roll) {
         return grounds.inquire(roll).thenApply(inquired -> {
             String objection = grounds.objection(roll);
-            if (objection.isEmpty() && loop.now() - since < LEADERLESS_MILLIS && mayGetLeader(record, roll)) {
+            if (!mayGetLeader(record, roll)) {
+                tooFewAt = loop.now();
+            } else if (objection.isEmpty() && loop.now() - Math.max(since, tooFewAt) < LEADERLESS_MILLIS) {
                 objection = "the voters are electing a leader";
             }
             if (!objection.isEmpty()) {

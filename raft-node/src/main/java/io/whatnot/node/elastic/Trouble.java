@@ -28,6 +28,11 @@ final class Trouble {
         }
     }
 
+    /** The problem is too young for the log. */
+    void mayBe(String problem) {
+        text = problem;
+    }
+
     void isOver() {
         text = "";
         logged = "";

@@ -134,6 +134,18 @@ class MembersTest {
     }
 
     @Test
+    void aSlowLearnerKeepsItsDataWhileNobodyWaitsForItsPlace() {
+        World world = with(World.Kind.RECORD, 1);
+        SimulatedInstance slow = world.start();
+        world.passUntil(() -> !world.lineup().learners().isEmpty());
+        MemberId id = slow.seat.id;
+        slow.pause(15_000);
+        world.settle();
+
+        assertThat(slow.seat.id).isEqualTo(id);
+    }
+
+    @Test
     void whileThePlatformIsDownTheClusterElectsAndRemovesButPromotesNobody() {
         World world = with(World.Kind.RECORD, 7);
         world.isPlatformUp = false;

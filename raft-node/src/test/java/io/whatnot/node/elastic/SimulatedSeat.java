@@ -155,7 +155,7 @@ final class SimulatedSeat implements Seat {
         if (leader != null && world.now() - heardAt > (id.equals(leader) ? 2 : 1) * TIMEOUT_MILLIS) {
             leaderIs(null);
         }
-        if (leader == null && log.lineup.allVoters().contains(id) && world.random.nextInt(3) == 0) {
+        if (world.elects && leader == null && log.lineup.allVoters().contains(id) && world.random.nextInt(3) == 0) {
             isElected(voter -> voter.leader == null);
         }
     }

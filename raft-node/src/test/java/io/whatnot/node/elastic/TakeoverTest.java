@@ -104,6 +104,23 @@ class TakeoverTest {
         assertThat(world.lineup().voters()).containsExactly(id);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"RECORD", "TRUSTED_LIST"})
+    void votersThatMeetAgainAfterALongTimeElectALeader(World.Kind kind) {
+        World world = with(kind, 3);
+        Generation before = world.generation();
+        List<SimulatedInstance> voters = world.voters();
+        voters.forEach(it -> it.side = voters.indexOf(it));
+        world.pass(30_000);
+        world.elects = false;
+        voters.forEach(it -> it.side = 0);
+        world.pass(5_000);
+        world.elects = true;
+        world.settle();
+
+        assertThat(world.generation()).isEqualTo(before);
+    }
+
     @Test
     void ofTwoHalvesOnlyOneGoesOn() {
         World world = with(World.Kind.RECORD, 4);

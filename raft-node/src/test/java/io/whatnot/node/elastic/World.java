@@ -50,6 +50,7 @@ final class World {
     boolean isPlatformUp = true;
     boolean proves = true;
     boolean lies;
+    boolean elects = true;
 
     /** How often a leader has committed without all that was committed before. */
     int losses;
