@@ -166,7 +166,7 @@ public final class NodeChannel extends Channel implements AutoCloseable {
     }
 
     /** Whether the channel has no connection, and nobody has asked for one lately: its node may have left for ever. */
-    synchronized boolean isAbandoned() {
+    public synchronized boolean isAbandoned() {
         return TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - usedNanos) >= ABANDONED_MILLIS
                 && opened.stream().allMatch(channel -> switch (channel.getState(false)) {
                     case IDLE, TRANSIENT_FAILURE -> true;

@@ -60,6 +60,9 @@ public final class MembershipChanges implements Autopilot.Changes {
         /** How far this node has applied the log. */
         long appliedIndex();
 
+        /** The cluster's id; 0 if this node knows none. */
+        long clusterId();
+
         /** The longest ttl in use, according to this node's metadata. */
         long longestTtlMillis();
 
@@ -243,7 +246,7 @@ public final class MembershipChanges implements Autopilot.Changes {
             throw NotDone.later("the node at " + raft + " can't be added: " + reason(e)
                     + ". First start it with --join and an empty data folder, and give its endpoint for other nodes");
         }
-        if (MembershipRules.isOfAnotherCluster(who, consensus.voters())) {
+        if (MembershipRules.isOfAnotherCluster(who, consensus)) {
             throw NotDone.wrong(
                     who.getName() + " at " + raft + " belongs to another cluster of the same name, whose voters"
                             + " are " + who.getVotersList()

@@ -1,5 +1,6 @@
 package io.whatnot.node.raft.membership;
 
+import io.whatnot.core.wire.ClusterId;
 import io.whatnot.node.raft.v1.RaftMessages.WhoResponse;
 import java.util.Collections;
 import java.util.List;
@@ -28,9 +29,13 @@ final class MembershipRules {
         }
     }
 
-    /** Whether the node's cluster shares no voter with this one, which means that two clusters have the same name. */
-    static boolean isOfAnotherCluster(WhoResponse who, List<String> voters) {
-        return who.getVotersCount() > 0 && Collections.disjoint(who.getVotersList(), voters);
+    /**
+     * Whether the node belongs to another cluster of the same name. Shared voters prove nothing, because endpoints are
+     * reused. Having none in common counts too: a cluster may have no id, and an unsafe recovery keeps it.
+     */
+    static boolean isOfAnotherCluster(WhoResponse who, MembershipChanges.Consensus own) {
+        return ClusterId.differ(who.getClusterId(), own.clusterId())
+                || (who.getVotersCount() > 0 && Collections.disjoint(who.getVotersList(), own.voters()));
     }
 
     /** The reason why a voter can't be added; null if it can. The caller has checked the new node's health. */

@@ -115,6 +115,11 @@ public final class RaftMembership implements Members.Here, MembershipChanges.Con
     }
 
     @Override
+    public long clusterId() {
+        return metadata.metadata().clusterId();
+    }
+
+    @Override
     public long longestTtlMillis() {
         return metadata.metadata().longestTtlMillis();
     }

@@ -5,6 +5,7 @@ import io.whatnot.core.engine.ReplicatedLog.MemberChange.Action;
 import io.whatnot.core.engine.ReplicatedLog.MemberOutcome;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.node.raft.v1.RaftMessages.WhoResponse;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +90,7 @@ public final class Recruiter {
             others.stream()
                     .filter(other -> !voting.contains(other) && (isShort || !learning.contains(other)))
                     .filter(this::isDue)
-                    .findFirst()
+                    .min(Comparator.comparingLong(this::nanosUntilRetry)) // so that no node keeps the others waiting
                     .ifPresent(other -> members.ask(other)
                             .whenComplete((who, failure) -> scheduler.schedule(0, () -> take(other, who, isShort))));
         }
@@ -121,8 +122,12 @@ public final class Recruiter {
     }
 
     private boolean isDue(String other) {
+        return nanosUntilRetry(other) <= 0;
+    }
+
+    private long nanosUntilRetry(String other) {
         Long again = againNanos.get(other);
-        return again == null || scheduler.nanoTime() - again >= 0;
+        return again == null ? Long.MIN_VALUE : again - scheduler.nanoTime();
     }
 
     private synchronized void take(String raft, @Nullable WhoResponse who, boolean asVoter) {
@@ -133,7 +138,7 @@ public final class Recruiter {
         if (who == null) {
             return;
         }
-        if (MembershipRules.isOfAnotherCluster(who, consensus.voters())) {
+        if (MembershipRules.isOfAnotherCluster(who, consensus)) {
             againNanos.put(raft, scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STRANGER_AGAIN_MILLIS));
             LOG.error(
                     "{} belongs to another cluster of the same name, with the voters {}. Each cluster grants its own locks, so"
@@ -144,7 +149,8 @@ public final class Recruiter {
             return;
         }
         if (!who.getJoined()) {
-            return; // it does not know of this cluster yet
+            againNanos.put(raft, scheduler.nanoTime()); // it is about to learn of this cluster
+            return;
         }
         changes.change(
                 new MemberChange(asVoter ? Action.ADD : Action.ADD_LEARNER, raft, ""), result -> told(raft, result));

@@ -158,6 +158,11 @@ public final class Bootstrap implements RpcProcessor<FoundingRequest> {
                     "{} could not be asked whether a cluster exists: {}",
                     other,
                     failure == null ? response : failure.getMessage());
+            founders.unanswered(other);
+            return;
+        }
+        if (answer.getNonce() == metadata.metadata().nonce() && founders.mayBeSelf(other)) {
+            founders.unanswered(other); // a name for several addresses says nothing about the others
             return;
         }
         epochOfOthers = Math.max(epochOfOthers, answer.getEpoch());

@@ -23,6 +23,14 @@ public interface Founders {
      */
     String waitingFor(List<String> others, Set<String> answered);
 
+    /** A node has not answered one request. */
+    default void unanswered(String other) {}
+
+    /** Whether this is only an address to ask, which may be another name of this node. */
+    default boolean mayBeSelf(String other) {
+        return false;
+    }
+
     /** Whether this node joins an existing cluster of which it is not a founder. */
     boolean joinInstead();
 

@@ -16,13 +16,10 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.whatnot.core.time.Scheduler;
-import io.whatnot.core.wire.NodeChannel;
 import io.whatnot.node.net.PeerChannels;
 import io.whatnot.node.net.PeerLoops;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -37,11 +34,9 @@ import org.jspecify.annotations.Nullable;
  * failure. The channels replace dead connections.
  */
 public final class RaftRpcClient implements RpcClient {
-    /** Two channels to each node: one for heartbeats and votes, and one for all other messages. */
-    private final Map<String, NodeChannel> channels = new ConcurrentHashMap<>();
-
-    private final Map<String, RaftStream> streams = new ConcurrentHashMap<>();
     private final PeerLoops loops = new PeerLoops();
+    private final PeerStreams streams =
+            new PeerStreams(loops, (endpoint, credentials) -> PeerChannels.open(endpoint, credentials, loops));
     /** The time of the next check for expired requests. Valid only while the timer is set. */
     private long nextSweepNanos;
 
@@ -66,8 +61,7 @@ public final class RaftRpcClient implements RpcClient {
     @Override
     public void shutdown() {
         stopped = true;
-        streams.values().forEach(stream -> stream.fail("this node is stopping"));
-        channels.values().forEach(NodeChannel::close);
+        streams.close();
         loops.close();
     }
 
@@ -84,12 +78,7 @@ public final class RaftRpcClient implements RpcClient {
 
     @Override
     public void closeConnection(Endpoint endpoint) {
-        for (String lane : new String[] {RaftStream.VOTE_LANE, RaftStream.LOG_LANE, RaftStream.FILE_LANE}) {
-            RaftStream stream = streams.remove(lane + SnapshotSources.endpoint(endpoint));
-            if (stream != null) {
-                stream.fail("the connection is closed");
-            }
-        }
+        streams.end(SnapshotSources.endpoint(endpoint));
     }
 
     @Override
@@ -146,7 +135,7 @@ public final class RaftRpcClient implements RpcClient {
         if (notices != null && message instanceof AppendEntriesRequest append && append.getEntriesCount() > 0) {
             answer = noting(notices, to, append, answer);
         }
-        RaftStream stream = stream(lane, to, mine);
+        RaftStream stream = streams.to(to, lane, mine);
         if (message instanceof InstallSnapshotRequest) {
             sendAfterPing(stream, message, answer, mine.getRpcDefaultTimeout(), timeoutMs);
         } else {
@@ -190,7 +179,8 @@ public final class RaftRpcClient implements RpcClient {
     /** A lost notice does no harm: JRaft's next heartbeat carries the same information. */
     private void notice(String to, AppendEntriesRequest notice) {
         if (!stopped) {
-            stream(RaftStream.VOTE_LANE, to, Objects.requireNonNull(options)).sendOneWay(notice);
+            streams.to(to, RaftStream.VOTE_LANE, Objects.requireNonNull(options))
+                    .sendOneWay(notice);
         }
     }
 
@@ -214,10 +204,7 @@ public final class RaftRpcClient implements RpcClient {
             sweep = null;
         }
         long now = loops.nanoTime();
-        long left = streams.values().stream()
-                .mapToLong(stream -> stream.expire(now))
-                .min()
-                .orElse(Long.MAX_VALUE);
+        long left = streams.expire(now);
         if (left != Long.MAX_VALUE) {
             sweepAt(now + left);
         }
@@ -263,29 +250,5 @@ public final class RaftRpcClient implements RpcClient {
                 }
             }
         };
-    }
-
-    private RaftStream stream(String lane, String endpoint, RaftNodeOptions mine) {
-        return streams.compute(lane + endpoint, (key, old) -> {
-            if (old != null && !old.isOver()) {
-                return old;
-            }
-            String connection = (lane.equals(RaftStream.VOTE_LANE) ? "votes to " : "data to ") + endpoint;
-            NodeChannel channel = channels.computeIfAbsent(
-                    connection,
-                    absent -> NodeChannel.checked(
-                            () -> PeerChannels.open(endpoint, mine.credentials(), loops), loops, this::suspectAll));
-            if (stopped) { // shutdown() may have missed the channel
-                channel.close();
-            }
-            FirstReleaseGuard guard = mine.guard();
-            RaftStream.LevelCheck check = guard == null ? null : answer -> guard.refusal(endpoint, answer);
-            return RaftStream.open(channel, mine.cluster(), mine.clusterId(), mine.node(), lane, check);
-        });
-    }
-
-    /** Connections often die together. Testing the idle ones now saves the next request from finding that out. */
-    private void suspectAll() {
-        channels.values().forEach(NodeChannel::suspect);
     }
 }

@@ -239,6 +239,7 @@ public final class RaftRpcServer implements RpcServer {
         private final Map<String, Object> attributes = new ConcurrentHashMap<>();
         private String remote = "";
         private String lane = "";
+        private long remoteClusterId;
         private boolean greeted;
         private boolean mayBeFirstRelease;
         private boolean over;
@@ -259,7 +260,8 @@ public final class RaftRpcServer implements RpcServer {
 
         @Override
         public void frame(RaftMessages.Frame frame) {
-            if (!greeted && !greet(frame)) {
+            // This node may have learned its cluster's id since the greeting.
+            if (greeted ? !acceptCluster() : !greet(frame)) {
                 return;
             }
             for (RaftMessages.Message message : frame.getMessagesList()) {
@@ -281,7 +283,8 @@ public final class RaftRpcServer implements RpcServer {
             }
             remote = frame.getHello().getNode();
             lane = frame.getHello().getLane();
-            if (!acceptCluster(frame.getHello().getClusterId())) {
+            remoteClusterId = frame.getHello().getClusterId();
+            if (!acceptCluster()) {
                 return false;
             }
             if (remote.endsWith(FIRST_RELEASE_SUFFIX)) {
@@ -301,12 +304,12 @@ public final class RaftRpcServer implements RpcServer {
             return true;
         }
 
-        private boolean acceptCluster(long theirs) {
+        private boolean acceptCluster() {
             long ours = clusterId.getAsLong();
-            if (!ClusterId.differ(theirs, ours)) {
+            if (!ClusterId.differ(remoteClusterId, ours)) {
                 return true;
             }
-            String why = "node " + remote + " has the cluster id " + ClusterId.text(theirs)
+            String why = "node " + remote + " has the cluster id " + ClusterId.text(remoteClusterId)
                     + ", but the node that it called has " + ClusterId.text(ours)
                     + ". They belong to two clusters named \""
                     + cluster + "\". If the cluster was created anew, stop the nodes of the old one, or add them again"

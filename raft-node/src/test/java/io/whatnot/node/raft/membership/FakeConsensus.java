@@ -45,6 +45,11 @@ class FakeConsensus implements MembershipChanges.Consensus {
     }
 
     @Override
+    public long clusterId() {
+        return 7;
+    }
+
+    @Override
     public long longestTtlMillis() {
         return 0;
     }

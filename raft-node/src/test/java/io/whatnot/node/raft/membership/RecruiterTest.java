@@ -31,6 +31,7 @@ final class RecruiterTest {
     private final Set<String> silent = new HashSet<>();
     private final Map<String, List<String>> voters = new HashMap<>();
     private final List<MemberChange> changes = new ArrayList<>();
+    private long clusterIdOfOthers;
     private MemberOutcome outcome = MemberOutcome.DONE;
 
     @Test
@@ -65,9 +66,21 @@ final class RecruiterTest {
         assertThat(changes).isEmpty();
 
         joined.add(NEW);
-        scheduler.pass(10_500);
+        scheduler.pass(1_000);
 
         assertThat(changes).hasSize(1);
+    }
+
+    @Test
+    void nodesThatNeverJoinDoNotKeepOthersOut() {
+        begin(3);
+        found.addAll(List.of("a:1", "b:1"));
+        scheduler.pass(5_000);
+        comes(NEW);
+
+        scheduler.pass(1_000);
+
+        assertThat(changes).containsExactly(new MemberChange(Action.ADD_LEARNER, NEW, ""));
     }
 
     /** Its learners have joined as ours would. */
@@ -83,6 +96,18 @@ final class RecruiterTest {
         scheduler.pass(60_000);
 
         assertThat(changes).isNotEmpty();
+    }
+
+    @Test
+    void aLearnerOfAnEarlierClusterWithTheSameVotersIsNotTakenIn() {
+        begin(3);
+        comes(NEW);
+        voters.put(NEW, consensus.voters());
+        clusterIdOfOthers = consensus.clusterId() + 1;
+
+        scheduler.pass(25_000);
+
+        assertThat(changes).isEmpty();
     }
 
     @Test
@@ -157,6 +182,7 @@ final class RecruiterTest {
                     ? CompletableFuture.failedFuture(new IOException("no answer"))
                     : CompletableFuture.completedFuture(WhoResponse.newBuilder()
                             .setJoined(joined.contains(raft))
+                            .setClusterId(clusterIdOfOthers)
                             .addAllVoters(voters.getOrDefault(raft, List.of()))
                             .build());
         }

@@ -3,6 +3,7 @@ package io.whatnot.node.raft.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Who founds a cluster where nobody was told all the nodes. */
@@ -21,6 +22,26 @@ final class GossipFoundersTest {
     @Test
     void theFirstSeedWaitsUntilThereAreEnough() {
         assertThat(chosen("a:1", "b:1")).isEmpty();
+    }
+
+    @Test
+    void theLogSaysThatAFirstSeedWhichIsNoNodesEndpointFoundsNothing() {
+        List<String> others = List.of("b:1", "c:1");
+        assertThat(new GossipFounders("a:1", List.of("shop.internal:1"), 3, () -> others).waitingFor(others, Set.of()))
+                .contains("None of these nodes has the endpoint shop.internal:1", "a name for several addresses");
+        assertThat(new GossipFounders("a:1", List.of("b:1"), 5, () -> others).waitingFor(others, Set.of()))
+                .doesNotContain("several addresses");
+    }
+
+    @Test
+    void theFirstSeedAsksASilentSeedForAWhileAndNeverMakesItAFounder() {
+        Founders founders = new GossipFounders("a:1", SEEDS, 2, List::of);
+        for (int i = 0; i < GossipFounders.UNANSWERED_MAX; i++) {
+            assertThat(founders.others()).containsExactly("b:1");
+            assertThat(founders.chosenFrom(founders.others())).isEmpty();
+            founders.unanswered("b:1");
+        }
+        assertThat(founders.others()).isEmpty();
     }
 
     @Test

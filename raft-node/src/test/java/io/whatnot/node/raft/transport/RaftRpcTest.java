@@ -542,6 +542,17 @@ final class RaftRpcTest {
                 .hasMessageContainingAll("node n1", "0000000000000008", "0000000000000007", "created anew");
     }
 
+    @Test
+    void anOpenStreamIsRefusedOnceItsServerHasAnotherClusterId() throws Exception {
+        answerPings();
+        RaftRpcClient other = clientWithId(8);
+        assertAnswered(ask(other, peer(), ping(1), PATIENT), 1);
+
+        server.refuseOtherClusters(() -> 7);
+
+        assertThatThrownBy(ask(other, peer(), ping(2), PATIENT)::get).hasMessageContaining("two clusters");
+    }
+
     private RaftRpcClient clientWithId(long id) {
         RaftRpcClient made = client("test");
         made.configure(new RaftNodeOptions("test", "n1", null, false).withClusterId(() -> id));
