@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A client of an elastic cluster. Former members swallow all bytes, as the addresses of deleted pods do. */
@@ -111,6 +112,7 @@ final class ChangingMembersTest {
         stallMillis();
         vanish(old);
         own.every(anything(), FakeNode.noLeader());
+        cluster.members = Stream.concat(old.stream(), Stream.of(OWN)).toList();
         cluster.lead(null);
         waitsFor = "it waits for m0:1";
         cluster.clock.passMillis(20_000);
@@ -126,6 +128,17 @@ final class ChangingMembersTest {
         cluster.clock.passMillis(100);
         assertThat(put).isCompleted();
         assertThat(client.health().isHealthy()).isTrue();
+    }
+
+    @Test
+    void anInstanceWithoutDataSendsTheClientToAMemberWhileItKnowsNoLivingLeader() {
+        followOwnInstance();
+        List<String> members = members(0);
+        stallMillis();
+        own.every(anything(), FakeNode.noLeader());
+        cluster.node(members.get(0)).cannotBeReached();
+
+        assertThat(stallMillis()).isLessThan(500);
     }
 
     @Test

@@ -253,8 +253,15 @@ public final class ClusterView {
 
     // ---- choosing a node
 
-    /** Whether this is the elastic node in this process. */
-    boolean isOwnInstance(String endpoint) {
+    /**
+     * Whether the client should wait at this node for a leader. The own instance searches on the same network, and knows
+     * more instances than the client. But without data it forwards nothing, so any member that may answer is better.
+     */
+    boolean isBestToWaitAt(String endpoint) {
+        return isOwnInstance(endpoint) && (!onlyShowsTheWay(node(endpoint)) || good().isEmpty());
+    }
+
+    private boolean isOwnInstance(String endpoint) {
         return endpoint.equals(ownInstance);
     }
 

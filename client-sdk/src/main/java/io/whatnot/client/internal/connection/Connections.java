@@ -262,10 +262,7 @@ final class Connections {
         lastFailure = "";
     }
 
-    /**
-     * Records a refusal that is retried. Leaves a node that keeps reporting that it can't reach a leader, unless it is
-     * the own instance: that searches on the same network, and knows more instances than the client.
-     */
+    /** Records a refusal that is retried. Leaves a node that keeps reporting that it can't reach a leader. */
     void refused(Refused refused) {
         lastFailure = refused.message();
         if (refused.code() != ErrorCode.UNAVAILABLE) {
@@ -273,24 +270,24 @@ final class Connections {
         }
         if (leaderlessSinceNanos.isEmpty()) {
             leaderlessSinceNanos = OptionalLong.of(context.nanoTime());
-        } else if (context.nanoTime() - leaderlessSinceNanos.getAsLong() > LEADERLESS_NANOS && !isAtOwnInstance()) {
+        } else if (context.nanoTime() - leaderlessSinceNanos.getAsLong() > LEADERLESS_NANOS && !shouldStay()) {
             leaderlessSinceNanos = OptionalLong.empty();
             leave(refused.message());
         }
     }
 
-    private boolean isAtOwnInstance() {
-        return current != null && view.isOwnInstance(current.endpoint);
+    private boolean shouldStay() {
+        return current != null && view.isBestToWaitAt(current.endpoint);
     }
 
     // ---- leaving
 
-    /** Leaves the connected node for another. Connects to the own instance again, unless the leader is known. */
+    /** Leaves the connected node for another. If no other is better, connects to it again. */
     void leave(String why) {
         if (current != null) {
             String endpoint = current.endpoint;
             lose(current, why, null);
-            if (view.isOwnInstance(endpoint)) {
+            if (view.isBestToWaitAt(endpoint)) {
                 view.answered(endpoint);
             }
         }
