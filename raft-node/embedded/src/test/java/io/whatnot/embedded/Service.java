@@ -1,17 +1,16 @@
 package io.whatnot.embedded;
 
 import io.whatnot.client.Peers;
-import io.whatnot.core.platform.Platform.RecordStore;
+import io.whatnot.core.testing.MemoryRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** A platform in memory. It lists every instance that ever started, and proves no end. */
-final class Service implements RecordStore {
+final class Service {
     private final Set<String> endpoints = ConcurrentHashMap.newKeySet();
-    private Optional<Version> record = Optional.empty();
-    private int versions;
+    private final MemoryRecord record = new MemoryRecord();
 
     Peers instanceAt(String endpoint) {
         return new Peers() {
@@ -33,28 +32,8 @@ final class Service implements RecordStore {
 
             @Override
             public Optional<RecordStore> recordOf(String cluster) {
-                return Optional.of(Service.this);
+                return Optional.of(record);
             }
         };
-    }
-
-    @Override
-    public synchronized Optional<Version> read() {
-        return record;
-    }
-
-    @Override
-    public synchronized boolean create(String text) {
-        return record.isEmpty() && write(text);
-    }
-
-    @Override
-    public synchronized boolean replace(Version read, String text) {
-        return record.equals(Optional.of(read)) && write(text);
-    }
-
-    private boolean write(String text) {
-        record = Optional.of(new Version(text, Integer.toString(++versions)));
-        return true;
     }
 }

@@ -7,10 +7,13 @@ import static org.awaitility.Awaitility.await;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.Peers;
 import io.whatnot.client.Raft;
 import io.whatnot.client.Tls;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.MemoryRecord;
+import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.TrialAuthority;
 import java.io.File;
@@ -24,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +51,12 @@ class RedeployTest {
         TrialAuthority.in(folder).issueForNodes("node", "whatnot", List.of("127.0.0.1"), Duration.ofDays(1));
         assertNothingIsLeft(
                 folder, List.of("nodes", folder.toString(), endpoints.get(0), endpoints.get(1), endpoints.get(2)));
+    }
+
+    @Test
+    void closedElasticInstancesLeaveNothing(@TempDir Path folder) throws Exception {
+        List<String> endpoints = FreePorts.pairs(2);
+        assertNothingIsLeft(folder, List.of("elastic", endpoints.get(0), endpoints.get(1)));
     }
 
     private static void assertNothingIsLeft(Path folder, List<String> arguments) throws Exception {
@@ -116,6 +126,10 @@ class RedeployTest {
                 }
                 return true;
             }
+            if (arguments.get(0).equals("elastic")) {
+                useElasticInstances(arguments.subList(1, 3));
+                return true;
+            }
             String seed = arguments.get(2);
             try (NamespaceManager first = node(seed, "first").withGossip(seed).build()) {
                 use(first);
@@ -150,6 +164,34 @@ class RedeployTest {
                 use(client);
             }
             return true;
+        }
+
+        private static void useElasticInstances(List<String> endpoints) throws InterruptedException {
+            MemoryRecord record = new MemoryRecord();
+            Tls secret = Tls.secret(ClusterSecret.create("shop").text());
+            List<NamespaceManager> instances = new ArrayList<>();
+            for (String endpoint : endpoints) {
+                NamespaceManager instance = NamespaceManager.builder()
+                        .cluster("shop")
+                        .withPeers(new Listed(endpoint, endpoints, record))
+                        .tls(secret)
+                        .build();
+                instances.add(instance);
+                use(instance);
+            }
+            instances.forEach(NamespaceManager::close);
+        }
+
+        private record Listed(String ownEndpoint, List<String> endpoints, MemoryRecord record) implements Peers {
+            @Override
+            public String service() {
+                return "the instances of a test";
+            }
+
+            @Override
+            public Optional<RecordStore> recordOf(String cluster) {
+                return Optional.of(record);
+            }
         }
 
         private NamespaceManager.Builder node(String endpoint, String name) {
