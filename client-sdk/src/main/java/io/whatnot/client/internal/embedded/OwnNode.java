@@ -1,7 +1,7 @@
 package io.whatnot.client.internal.embedded;
 
 import io.whatnot.client.Peers;
-import io.whatnot.client.internal.wire.CurrentEngineWire;
+import io.whatnot.client.internal.wire.InProcessWire;
 import io.whatnot.core.embedded.ElasticNode;
 import io.whatnot.core.embedded.EmbeddedNode;
 import io.whatnot.core.embedded.NodeStarter;
@@ -99,9 +99,9 @@ public final class OwnNode implements AutoCloseable {
         return node instanceof ElasticNode elastic ? elastic.waitsFor() : "";
     }
 
-    /** Returns an in-process wire to the node. */
+    /** Returns an in-process wire to the node. Not for an elastic node, which replaces its engine. */
     public Wire wire() {
-        return new CurrentEngineWire(node::engine);
+        return new InProcessWire(node.engine());
     }
 
     /** Stops the node and waits until it has stopped. An elastic node first leaves its cluster. Idempotent. */
