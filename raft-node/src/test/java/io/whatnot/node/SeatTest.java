@@ -302,6 +302,30 @@ final class SeatTest {
 
     @Test
     @Tag("thorough")
+    void aLeaderConfirmsNoReadAloneWhileTheOtherVoterMayHaveGoneOn() throws Exception {
+        settings.put("raft.electionTimeoutMillis", "10000"); // like a pause, after which it reads before it steps down
+        Place old = new Place().lead(FIRST);
+        Place heir = old.add(Change.ADD_VOTER, new Place(), FIRST);
+        Place learner = old.add(Change.ADD_LEARNER, new Place(), FIRST);
+        old.connect().namespace("app").put("/a", Value.of("stale"));
+        heir.seat.seal();
+        old.seat.change(Change.REMOVE_VOTER, heir.id);
+        heir.lead(WITHOUT_LOSS);
+
+        for (Place asked : List.of(old, learner)) {
+            try (NamespaceManager reader = NamespaceManager.builder()
+                    .followLeader(false)
+                    .requestTimeout(Duration.ofSeconds(2))
+                    .connect(asked.endpoint)) {
+                assertThatThrownBy(() -> reader.namespace("app").get("/a", Consistency.LINEARIZABLE))
+                        .as(asked.role())
+                        .hasMessageContaining("UNAVAILABLE");
+            }
+        }
+    }
+
+    @Test
+    @Tag("thorough")
     void membersWithIpv6AddressesGetSnapshots() throws Exception {
         settings.put("raft.snapshotEntries", "100");
         List<String> endpoints = FreePorts.pairs(2).stream()

@@ -40,6 +40,11 @@ import org.slf4j.LoggerFactory;
 public final class Replica implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
+    /** A change of the voters usually takes a few milliseconds. A read waits for it for half a second. */
+    private static final int READ_TRIES = 100;
+
+    private static final long READ_PAUSE_MILLIS = 5;
+
     private final ReplicaOptions options;
     private final ReplicaStore store;
     private final SizedLogStorage storage;
@@ -108,7 +113,13 @@ public final class Replica implements AutoCloseable {
         server.onLeaderStreamClosed(early::streamClosed);
         server.handleOnEventLoop(this::isQuick);
         this.processors = RaftProcessors.register(
-                server, port.threads(), rules, early, this::serves, () -> stopping, List.of(digests, levels));
+                server,
+                port.threads(),
+                rules,
+                early,
+                this::answersReadIndexes,
+                () -> stopping,
+                List.of(digests, levels));
     }
 
     private List<PeerId> others() {
@@ -211,21 +222,53 @@ public final class Replica implements AutoCloseable {
     }
 
     public void readIndex(ReplicatedLog.ReadIndexCallback callback) {
+        readIndex(callback, READ_TRIES);
+    }
+
+    private void readIndex(ReplicatedLog.ReadIndexCallback callback, int triesLeft) {
         Node running = node;
         if (running == null) {
             callback.failed("the node is not running");
             return;
         }
-        if (running.isLeader() && !serves()) {
+        boolean leads = running.isLeader();
+        if (leads && !serves()) {
             callback.failed("this node is the leader, but has not begun its epoch yet");
             return;
         }
-        ReadIndexCall call = new ReadIndexCall(callback, timers);
+        ReadIndexCall call = new ReadIndexCall(checked(callback, running, leads, triesLeft), timers);
         try {
             running.readIndex(new byte[0], call);
         } catch (IllegalStateException e) {
             call.fail(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Asks again if the rules don't trust the leader's answer. */
+    private ReplicatedLog.ReadIndexCallback checked(
+            ReplicatedLog.ReadIndexCallback callback, Node running, boolean led, int triesLeft) {
+        return new ReplicatedLog.ReadIndexCallback() {
+            @Override
+            public void caughtUp() {
+                if (!(led || running.isLeader()) || rules.trustsReadIndex(running)) {
+                    callback.caughtUp();
+                } else if (triesLeft > 1) {
+                    port.scheduler().schedule(READ_PAUSE_MILLIS, () -> readIndex(callback, triesLeft - 1));
+                } else {
+                    callback.failed("a change of the voters is not committed yet");
+                }
+            }
+
+            @Override
+            public void failed(String why) {
+                callback.failed(why);
+            }
+        };
+    }
+
+    private boolean answersReadIndexes() {
+        Node running = node;
+        return serves() && (running == null || rules.trustsReadIndex(running));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.whatnot.node.raft;
 
+import com.alipay.sofa.jraft.Node;
 import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.state.State;
 import io.whatnot.node.raft.jraft.Voter;
@@ -39,6 +40,11 @@ public interface ReplicaRules extends Voter, VoteInterceptor {
 
     /** Whether this member, if it leads, may answer for the cluster. If it must begin an epoch, that comes first. */
     boolean serves(State state);
+
+    /** Whether a read index holds that JRaft has just confirmed on this leader. */
+    default boolean trustsReadIndex(Node leader) {
+        return true;
+    }
 
     /** This member has won that term. Returns null unless it must begin an epoch. */
     ReplicatedLog.@Nullable Reforming won(long term);

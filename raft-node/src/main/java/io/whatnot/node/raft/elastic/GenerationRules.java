@@ -1,5 +1,6 @@
 package io.whatnot.node.raft.elastic;
 
+import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.google.protobuf.Message;
 import io.whatnot.core.engine.ReplicatedLog;
@@ -92,6 +93,20 @@ final class GenerationRules implements ReplicaRules {
     @Override
     public boolean serves(State state) {
         return state.epoch() >= epoch.epoch(term());
+    }
+
+    /**
+     * In a joint configuration, JRaft asks only the new voters. The old ones may meanwhile have begun the next generation
+     * without this leader. The store can lag behind JRaft, so this compares the two.
+     */
+    @Override
+    public boolean trustsReadIndex(Node leader) {
+        Voters stored = store.storage().configuration();
+        try {
+            return stored.old().isEmpty() && stored.voters().equals(MemberNames.of(leader.listPeers()));
+        } catch (IllegalStateException steppedDown) {
+            return false;
+        }
     }
 
     @Override

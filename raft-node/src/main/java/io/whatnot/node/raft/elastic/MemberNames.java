@@ -16,6 +16,11 @@ final class MemberNames {
         return raftEndpoint(id.endpoint()) + ":" + id.number();
     }
 
+    /** Sorted, as in {@link Voters}. */
+    static List<String> of(List<PeerId> members) {
+        return members.stream().map(PeerId::toString).sorted().toList();
+    }
+
     static MemberId parse(String name) {
         PeerId peer = PeerIds.of(name);
         return new MemberId(peer.getIp() + ":" + (peer.getPort() - 1), peer.getIdx());

@@ -4,7 +4,6 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.LogId;
-import com.alipay.sofa.jraft.entity.PeerId;
 import io.whatnot.core.state.State;
 import io.whatnot.node.raft.RaftPort;
 import io.whatnot.node.raft.Replica;
@@ -161,15 +160,11 @@ final class RaftSeat implements Seat {
         try {
             return changesUnderWay.get() == 0
                     && configuration.old().isEmpty()
-                    && configuration.voters().equals(names(leader.listPeers()))
-                    && configuration.learners().equals(names(leader.listLearners()));
+                    && configuration.voters().equals(MemberNames.of(leader.listPeers()))
+                    && configuration.learners().equals(MemberNames.of(leader.listLearners()));
         } catch (IllegalStateException steppedDown) {
             return false;
         }
-    }
-
-    private static List<String> names(List<PeerId> members) {
-        return members.stream().map(PeerId::toString).sorted().toList();
     }
 
     @Override

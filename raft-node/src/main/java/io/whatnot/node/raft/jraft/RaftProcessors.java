@@ -120,8 +120,11 @@ public final class RaftProcessors {
         }
     }
 
-    /** Answers read index requests only if this leader is serving, which it is not until its new epoch has begun. */
+    /** Answers read index requests only if this leader may, both before and after JRaft has confirmed them. */
     private static final class ReadIndexes extends ReadIndexRequestProcessor {
+        private static final Message REFUSAL =
+                ReadIndexResponse.newBuilder().setIndex(0).setSuccess(false).build();
+
         private final BooleanSupplier serves;
 
         ReadIndexes(Executor executor, BooleanSupplier serves) {
@@ -131,12 +134,17 @@ public final class RaftProcessors {
 
         @Override
         public Message processRequest0(RaftServerService service, ReadIndexRequest request, RpcRequestClosure done) {
-            return serves.getAsBoolean()
-                    ? super.processRequest0(service, request, done)
-                    : ReadIndexResponse.newBuilder()
-                            .setIndex(0)
-                            .setSuccess(false)
-                            .build();
+            if (!serves.getAsBoolean()) {
+                return REFUSAL;
+            }
+            RpcRequestClosure checked =
+                    new RpcRequestClosure(done.getRpcCtx(), ReadIndexResponse.getDefaultInstance()) {
+                        @Override
+                        public void sendResponse(Message response) {
+                            done.sendResponse(serves.getAsBoolean() ? response : REFUSAL);
+                        }
+                    };
+            return super.processRequest0(service, request, checked);
         }
     }
 }
