@@ -131,6 +131,11 @@ public final class NodeProcess implements AutoCloseable {
         awaitExit();
     }
 
+    /** SIGTERM; does not wait for the end. */
+    public void beginTermination() {
+        process.toHandle().destroy();
+    }
+
     /** SIGTERM; tells the exit code. */
     public int terminate() throws IOException, InterruptedException {
         signal("TERM"); // Process.destroy would also close its standard input

@@ -24,6 +24,10 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class ClientProcess {
     static final String STOPPED = "all workloads have stopped";
+
+    /** The property by which the pauses of all workloads are multiplied. */
+    static final String SLOWNESS = "faults.slowness";
+
     private static final int STOP_SECONDS = 60;
 
     private final Client client;
@@ -135,13 +139,14 @@ final class ClientProcess {
     /** Begins a workload in a thread of its own, which pauses up to so long after each step. */
     private void begin(Load load, int pauseMillis) {
         loads.add(load);
+        long pauseNanos = TimeUnit.MILLISECONDS.toNanos(pauseMillis) * Integer.getInteger(SLOWNESS, 1);
         Random chance = new Random(random.nextLong());
         Thread thread = new Thread(
                 () -> {
                     try {
                         while (!client.isStopped()) {
                             load.step(chance);
-                            LockSupport.parkNanos(chance.nextLong(TimeUnit.MILLISECONDS.toNanos(pauseMillis)));
+                            LockSupport.parkNanos(chance.nextLong(pauseNanos));
                         }
                     } catch (Exception | AssertionError e) {
                         client.history()

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -21,25 +22,27 @@ final class FaultsMain {
     private FaultsMain() {}
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        FaultsRun.Plan plan;
+        List<String> printed = new ArrayList<>();
+        Consumer<String> out = line -> {
+            printed.add(line);
+            System.out.println(line);
+        };
+        Run run;
         try {
-            plan = plan(arguments);
+            run = List.of(arguments).contains("--elastic")
+                    ? new ElasticRun(ElasticPlan.parse(arguments), out)
+                    : new FaultsRun(plan(arguments), out);
         } catch (IllegalArgumentException e) {
-            System.err.println(e.getMessage() + "\n" + USAGE);
+            System.err.println(e.getMessage() + "\n" + USAGE + "\n" + ElasticPlan.USAGE);
             System.exit(2);
             return;
         }
-        List<String> printed = new ArrayList<>();
-        FaultsRun run = new FaultsRun(plan, line -> {
-            printed.add(line);
-            System.out.println(line);
-        });
         FaultsRun.Outcome outcome = run.run();
         if (outcome.violationCount() > 0) {
             String command = "scripts/faults " + String.join(" ", arguments);
             run.writeReport(outcome, command, printed);
-            System.out.println("everything about it is in " + plan.folder()
-                    + "; again, as far as chance is the seed's: " + command);
+            System.out.println("everything about it is in " + run.folder() + "; again, as far as chance is the seed's: "
+                    + command);
         } else {
             run.discard();
         }

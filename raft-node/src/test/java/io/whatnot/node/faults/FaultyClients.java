@@ -19,7 +19,42 @@ final class FaultyClients implements AutoCloseable {
     private static final Duration STOP = Duration.ofSeconds(90);
     private static final Duration FINISH = Duration.ofSeconds(60);
 
-    private final FaultyNetwork network;
+    /** How the clients get to the cluster. */
+    interface Ways {
+        int clients();
+
+        /** The flags of that client's JVM; files that they name go into the folder. */
+        List<String> flags(int client, Path folder) throws IOException;
+
+        /** Where the cluster is now. */
+        String endpoints();
+
+        /** Multiplies the pauses of the workloads. With 1 they keep all cores busy, and so get a low priority. */
+        default int slowness() {
+            return 1;
+        }
+    }
+
+    private record ToNodes(FaultyNetwork network) implements Ways {
+        @Override
+        public int clients() {
+            return network.processes() - network.nodes();
+        }
+
+        @Override
+        public List<String> flags(int client, Path folder) throws IOException {
+            return network.nameFlags(network.nodes() + client, folder.resolve("c" + (client + 1) + ".hosts"));
+        }
+
+        @Override
+        public String endpoints() {
+            return IntStream.range(0, network.nodes())
+                    .mapToObj(network::clientEndpoint)
+                    .collect(Collectors.joining(","));
+        }
+    }
+
+    private final Ways ways;
     private final Path folder;
     private final String counters;
     private final Random random;
@@ -29,17 +64,21 @@ final class FaultyClients implements AutoCloseable {
     private long generation;
     private int checks;
 
-    private FaultyClients(FaultyNetwork network, Path folder, String counters, long seed) {
-        this.network = network;
+    private FaultyClients(Ways ways, Path folder, String counters, long seed) {
+        this.ways = ways;
         this.folder = folder;
         this.counters = counters;
         this.random = new Random(seed);
-        this.lives = new int[network.processes() - network.nodes()];
+        this.lives = new int[ways.clients()];
     }
 
     /** Starts all clients that the network has room for. */
     static FaultyClients start(FaultyNetwork network, Path folder, String counters, long seed) throws IOException {
-        FaultyClients clients = new FaultyClients(network, folder, counters, seed);
+        return start(new ToNodes(network), folder, counters, seed);
+    }
+
+    static FaultyClients start(Ways ways, Path folder, String counters, long seed) throws IOException {
+        FaultyClients clients = new FaultyClients(ways, folder, counters, seed);
         Files.createDirectories(folder);
         for (int client = 0; client < clients.lives.length; client++) {
             clients.processes.add(clients.launch(client));
@@ -49,35 +88,30 @@ final class FaultyClients implements AutoCloseable {
 
     private NodeProcess launch(int client) throws IOException {
         String name = "c" + (client + 1) + "-" + ++lives[client];
-        Path hosts = folder.resolve("c" + (client + 1) + ".hosts");
         Path history = folder.resolve(name + ".history");
         histories.add(history);
-        List<String> flags = new ArrayList<>(network.nameFlags(network.nodes() + client, hosts));
+        List<String> flags = new ArrayList<>(ways.flags(client, folder));
         flags.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
         flags.addAll(Certificates.ofClient());
-        return NodeProcess.startWithLowPriority(
-                folder.resolve("c" + (client + 1) + ".log"),
-                ClientProcess.class,
-                flags,
-                List.of(
-                        name,
-                        endpoints(),
-                        history.toString(),
-                        Long.toString(random.nextLong()),
-                        Long.toString(generation),
-                        counters));
-    }
-
-    private String endpoints() {
-        return IntStream.range(0, network.nodes())
-                .mapToObj(network::clientEndpoint)
-                .collect(Collectors.joining(","));
+        Path log = folder.resolve("c" + (client + 1) + ".log");
+        List<String> arguments = List.of(
+                name,
+                ways.endpoints(),
+                history.toString(),
+                Long.toString(random.nextLong()),
+                Long.toString(generation),
+                counters);
+        if (ways.slowness() == 1) {
+            return NodeProcess.startWithLowPriority(log, ClientProcess.class, flags, arguments);
+        }
+        flags.add("-D" + ClientProcess.SLOWNESS + "=" + ways.slowness());
+        return NodeProcess.start(log, ClientProcess.class, flags, arguments);
     }
 
     /** Some node is somewhere else now: whoever connects for the first time has to know. */
     void nodesHaveMoved() throws IOException {
         for (NodeProcess process : processes) {
-            process.tell("nodes " + endpoints());
+            process.tell("nodes " + ways.endpoints());
         }
     }
 

@@ -30,6 +30,7 @@ final class Judgement {
     private final Map<String, String> kinds = new HashMap<>();
     private final Map<String, String> registerPaths = new HashMap<>();
     private final Map<String, Integer> counts = new TreeMap<>();
+    private final Map<String, Long> violationsByGuarantee = new TreeMap<>();
     private long operations;
     private long answered;
     private long violationsInAll;
@@ -54,6 +55,7 @@ final class Judgement {
 
     void violated(String guarantee, String words) {
         violationsInAll++;
+        violationsByGuarantee.merge(guarantee, 1L, Long::sum);
         if (violations.size() < KEPT) {
             violations.add(guarantee + ": " + words);
         }
@@ -203,6 +205,10 @@ final class Judgement {
 
     long violationCount() {
         return violationsInAll;
+    }
+
+    Map<String, Long> violationsByGuarantee() {
+        return violationsByGuarantee;
     }
 
     /** The first of them. */

@@ -1,0 +1,113 @@
+package io.whatnot.node.faults;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+
+/** What is done to elastic members. Faults of different groups may overlap. */
+enum ElasticFault {
+    SCALE_UP(Group.SCALE, 8, (round, random) -> new Scaling(round, random).up()),
+    SCALE_DOWN(Group.SCALE, 5, (round, random) -> new Scaling(round, random).down()),
+    ROLLING(Group.SCALE, 3, (round, random) -> new Scaling(round, random).rolling()),
+    BLUE_GREEN(Group.SCALE, 3, (round, random) -> new Scaling(round, random).blueGreen()),
+    STOP_ALL(Group.SCALE, 1, (round, random) -> new Scaling(round, random).stopAll()),
+    KILL_LEADER(Group.KILL, 3, (round, random) -> new Crashes(round, random).leader()),
+    KILL_ANY(Group.KILL, 2, (round, random) -> new Crashes(round, random).any()),
+    KILL_MINORITY(Group.KILL, 3, (round, random) -> new Crashes(round, random).minority()),
+    KILL_MAJORITY(Group.KILL, 4, (round, random) -> new Crashes(round, random).majority()),
+    KILL_ALL(Group.KILL, 1, (round, random) -> new Crashes(round, random).all()),
+    PAUSE_LEADER(Group.PAUSE, 2, (round, random) -> new Outages(round, random).pauseLeader()),
+    PAUSE_ANY(Group.PAUSE, 2, (round, random) -> new Outages(round, random).pauseAny()),
+    PAUSE_MAJORITY(Group.PAUSE, 1, (round, random) -> new Outages(round, random).pauseMajority()),
+    HALVES(Group.PARTITION, 3, (round, random) -> new Partitions(round, random).halves()),
+    LEADER_ALONE(Group.PARTITION, 3, (round, random) -> new Partitions(round, random).leaderAlone()),
+    ONE_WAY(Group.PARTITION, 2, (round, random) -> new Partitions(round, random).oneWay()),
+    RING(Group.PARTITION, 1, (round, random) -> new Partitions(round, random).ring()),
+    BRIDGE(Group.PARTITION, 1, (round, random) -> new Partitions(round, random).bridge()),
+    DELAY(Group.PARTITION, 1, (round, random) -> new Partitions(round, random).delay()),
+    PLATFORM_DOWN(PlayedPlatform.Trouble.DOWN),
+    PLATFORM_SLOW(PlayedPlatform.Trouble.SLOW),
+    PLATFORM_STALE(PlayedPlatform.Trouble.STALE),
+    LOST_ANSWERS(PlayedPlatform.Trouble.LOST_ANSWERS),
+    FALSE_PROOFS(Group.LIE, 1, (round, random) -> new Partitions(round, random).falseProofs());
+
+    enum Group {
+        SCALE,
+        KILL,
+        PAUSE,
+        PARTITION,
+        PLATFORM,
+        /** Outside of what is promised, and so never a default. */
+        LIE;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Brings a fault about, and undoes it; returns what it did. */
+    interface Action {
+        String on(Round round, Random random) throws IOException, InterruptedException;
+    }
+
+    private final Group group;
+    private final int weight;
+
+    @SuppressWarnings("ImmutableEnumChecker") // lambdas without state
+    private final Action action;
+
+    ElasticFault(PlayedPlatform.Trouble trouble) {
+        this(Group.PLATFORM, 1, (round, random) -> new Outages(round, random).platform(trouble));
+    }
+
+    ElasticFault(Group group, int weight, Action action) {
+        this.group = group;
+        this.weight = weight;
+        this.action = action;
+    }
+
+    Group group() {
+        return group;
+    }
+
+    boolean needsRecord() {
+        return group == Group.PLATFORM || group == Group.LIE;
+    }
+
+    String inflict(Round round, Random random) throws IOException, InterruptedException {
+        if (group != Group.SCALE && group != Group.KILL) {
+            round.casualties().disturbed();
+        }
+        return this + " " + action.on(round, random);
+    }
+
+    /** One of these, by their weights. */
+    static ElasticFault draw(List<ElasticFault> kinds, Random random) {
+        List<ElasticFault> lots = kinds.stream()
+                .flatMap(kind -> Collections.nCopies(kind.weight, kind).stream())
+                .toList();
+        return lots.get(random.nextInt(lots.size()));
+    }
+
+    /** Those of this name or group. */
+    static List<ElasticFault> named(String name) {
+        List<ElasticFault> named = Arrays.stream(values())
+                .filter(fault ->
+                        fault.toString().equals(name) || fault.group.toString().equals(name))
+                .toList();
+        if (named.isEmpty()) {
+            throw new IllegalArgumentException("elastic members have no fault \"" + name + "\"; write some of "
+                    + Arrays.toString(Group.values()) + " or " + Arrays.toString(values()) + ", with commas between");
+        }
+        return named;
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}
