@@ -80,7 +80,7 @@ public final class ConfigReader {
     }
 
     /** The same for an elastic instance, whose errors show other ways out. */
-    public static NodeConfig readElastic(Map<String, String> settings) throws ConfigException {
+    static NodeConfig readElastic(Map<String, String> settings) throws ConfigException {
         ConfigReader reader = ofApplication(settings);
         reader.isElastic = true;
         return reader.checked();

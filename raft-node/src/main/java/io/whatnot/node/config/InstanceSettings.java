@@ -69,7 +69,7 @@ public final class InstanceSettings {
                 NAME + "=" + endpoint + "/" + Endpoints.host(endpoint) + ":" + (Endpoints.port(endpoint) + 1));
         ofNode.put(Setting.DATA.key(), folder.toString());
         ofNode.put(Setting.LOG.key(), "memory");
-        return ConfigReader.read(ofNode);
+        return ConfigReader.readElastic(ofNode);
     }
 
     private static @Nullable String problemOf(String endpoint) {

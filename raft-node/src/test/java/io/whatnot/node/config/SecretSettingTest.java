@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whatnot.core.wire.ClusterSecret;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -14,10 +15,9 @@ final class SecretSettingTest {
     private static final String SECRET = ClusterSecret.create("shop").text();
 
     private static NodeConfig read(Map<String, String> more) throws ConfigException {
-        Map<String, String> settings = new HashMap<>(
-                Map.of("cluster", "shop", "node", "n", "nodes", "n=192.0.2.1:7400/192.0.2.1:7401", "data", "unused"));
+        Map<String, String> settings = new HashMap<>(Map.of("cluster", "shop", "endpoint", "192.0.2.1:7400"));
         settings.putAll(more);
-        return ConfigReader.readElastic(settings);
+        return InstanceSettings.read(settings, Path.of("unused"));
     }
 
     @Test
