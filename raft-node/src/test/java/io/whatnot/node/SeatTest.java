@@ -17,6 +17,7 @@ import io.whatnot.core.model.Value;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.state.State;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.node.config.InstanceSettings;
 import io.whatnot.node.config.NodeConfig;
@@ -358,6 +359,21 @@ final class SeatTest {
             ofNode.listen("");
             assertThatThrownBy(() -> call(caller, endpoint))
                     .hasMessageContaining("this is cluster \"shop\", not \"shop (elastic)\"");
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void aCallBetweenInstancesWhoseSecretsDifferNamesTheVariable() throws Exception {
+        Place plain = new Place();
+        settings.put("tls.secret", ClusterSecret.create("shop").text());
+        Place one = new Place();
+        settings.put("tls.secret", ClusterSecret.create("shop").text());
+        Place other = new Place();
+
+        for (List<Place> pair : List.of(List.of(one, other), List.of(one, plain), List.of(plain, one))) {
+            soon().untilAsserted(() -> assertThatThrownBy(() -> call(pair.get(0), pair.get(1).endpoint))
+                    .hasMessageContaining("WHATNOT_SECRET"));
         }
     }
 

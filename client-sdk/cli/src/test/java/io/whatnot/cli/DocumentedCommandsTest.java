@@ -9,6 +9,7 @@ import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.wire.ClusterSecret;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -71,6 +72,7 @@ final class DocumentedCommandsTest {
     /** Commands of {@code whatnot} that are parsed and not carried out, and why. */
     private static final Map<String, String> ONLY_PARSED = Map.of(
             "member", "changes the cluster; MembershipClusterTest and ClusterScriptTest do that",
+            "found", "needs an elastic instance; FoundCallsTest has it",
             "user", "needs access control; AccessCommandsTest has it",
             "role", "needs access control; AccessCommandsTest has it",
             "grant", "needs access control; AccessCommandsTest has it");
@@ -164,11 +166,12 @@ final class DocumentedCommandsTest {
     }
 
     /** The arguments with something in the place of each word in capitals. */
-    private List<String> completed(String shown, LeaseId revoked, long ended) {
+    private List<String> completed(String shown, LeaseId revoked, long ended) throws IOException {
         String arguments = shown.replaceAll(" [<>] file$", " --file " + folder.resolve("file"))
                 .replaceAll(" *&$", "")
                 .replaceAll("[\\[\\]]", "")
                 .replace("cluster.backup", folder.resolve("cluster.backup").toString())
+                .replace(" --connect HOST:7400", "")
                 .replace("--seconds S", "--seconds 0.1")
                 .replace("--warm-up S", "--warm-up 0.1")
                 .replace("--clients N", "--clients 2")
@@ -189,6 +192,12 @@ final class DocumentedCommandsTest {
             words.add("--help");
         } else if (words.get(0).matches("export|import") && !words.contains("--file")) {
             words.addAll(List.of("--file", folder.resolve("file").toString())); // the test has no standard input
+        }
+        if (words.contains("secret") && words.contains("FILE")) {
+            Path secret = Files.writeString(
+                    folder.resolve("secret.pem"),
+                    ClusterSecret.create(words.get(1)).text());
+            words.set(words.indexOf("FILE"), secret.toString());
         }
         return words;
     }

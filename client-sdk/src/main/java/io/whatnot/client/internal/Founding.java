@@ -8,15 +8,34 @@ import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.GrpcFailures;
 import io.whatnot.core.wire.Wire;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Sends an operator's word to one instance, once. If two instances got it, each could found a cluster. */
 record Founding(Wire wire, String endpoint, long timeoutMillis) {
     String send() throws InterruptedException {
+        requireConnection();
         try {
             V1.FoundReply reply = wire.found(endpoint, timeoutMillis).get();
             return reply.getNode() + ": " + reply.getDone();
         } catch (ExecutionException e) {
             throw explained(e);
+        }
+    }
+
+    /** Afterwards, a failure to connect can't be told from a lost answer. */
+    private void requireConnection() throws InterruptedException {
+        try {
+            wire.status(endpoint).get(timeoutMillis, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            boolean isStranger = Status.fromThrowable(e).getCode() == Status.Code.UNAUTHENTICATED;
+            throw isStranger
+                    ? explained(e)
+                    : refused(
+                            ErrorCode.UNAVAILABLE,
+                            " can't be reached: " + GrpcFailures.of(e).message());
+        } catch (TimeoutException e) {
+            throw refused(ErrorCode.UNAVAILABLE, " can't be reached: no answer in time");
         }
     }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.whatnot.client.Credentials;
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.Outcome;
 import io.whatnot.client.Tls;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.Permission;
@@ -61,7 +62,17 @@ final class SecretClusterTest {
             try (NamespaceManager manager = with(SECRET).connect(cluster.endpoints())) {
                 manager.admin().changeSettings(Map.of("sessionRate", 5_000L));
             }
-            assertRefused(cluster.endpoint(0), ClusterSecret.create("test"), "it has another secret");
+            try (NamespaceManager stranger = with(ClusterSecret.create("test")).connect(cluster.endpoints())) {
+                assertThatThrownBy(stranger.admin()::foundAcceptingTwoClusters)
+                        .hasMessageContainingAll("it has another secret", "WHATNOT_SECRET")
+                        .isInstanceOfSatisfying(
+                                WhatnotException.class,
+                                e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+                await().pollDelay(Duration.ZERO)
+                        .atMost(Duration.ofSeconds(60))
+                        .untilAsserted(() ->
+                                assertThatThrownBy(stranger.admin()::members).hasMessageContaining("WHATNOT_SECRET"));
+            }
             assertRefused(cluster.endpoint(0), null, "this port uses TLS");
             assertRefused(cluster.raft(0), ClusterSecret.create("other"), "no secret of cluster \"other\"");
             assertRefused(cluster.endpoint(0), SECRET.next().next(), "it refused the TLS connection");

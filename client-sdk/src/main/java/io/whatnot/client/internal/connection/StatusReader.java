@@ -91,7 +91,8 @@ public final class StatusReader {
                     ErrorCode.UNAVAILABLE,
                     Outcome.NOT_APPLIED,
                     "no node answers at " + String.join(", ", endpoints)
-                            + "; start one, or connect to another endpoint");
+                            + "; start one, or connect to another endpoint. " + endpoints.get(0) + ": "
+                            + problem(asked.get(0)));
         }
         return best.getMembersList().stream()
                 .map(member ->
@@ -115,12 +116,15 @@ public final class StatusReader {
         }
     }
 
-    private NodeStatus silent(String endpoint, String name, CompletableFuture<V1.StatusReply> asked) {
-        String problem = asked.handle((reply, failure) -> failure == null ? "no answer" : failure.getMessage())
+    private String problem(CompletableFuture<V1.StatusReply> asked) {
+        return asked.handle((reply, failure) -> failure == null ? "no answer" : String.valueOf(failure.getMessage()))
                 .getNow("no answer within " + ReadableDuration.of(wait));
+    }
+
+    private NodeStatus silent(String endpoint, String name, CompletableFuture<V1.StatusReply> asked) {
         return new NodeStatus(
                 endpoint,
-                Optional.of(problem),
+                Optional.of(problem(asked)),
                 "",
                 name,
                 "",
