@@ -58,6 +58,7 @@ final class Roster {
         /** When an id at this endpoint was last called. */
         private long endpointCalledAt = loop.longAgo();
 
+        private boolean awaitsAdmission;
         private boolean isDismissed;
 
         private Entry(Report first, long leadersIndex) {
@@ -85,6 +86,9 @@ final class Roster {
                     mark = leadersIndex;
                     markedAt = now;
                 }
+            }
+            if (awaitsAdmission && next.replica() == Report.Replica.RUNNING) {
+                calledAt = now; // it has obeyed, however long that took
             }
             report = next;
             heardAt = now;
@@ -125,11 +129,13 @@ final class Roster {
         void call() {
             calledAt = loop.now();
             endpointCalledAt = calledAt;
+            awaitsAdmission = true;
         }
 
         /** It is being added, and can't have followed until now. */
         void admit() {
             calledAt = loop.longAgo();
+            awaitsAdmission = false;
             followedAt = loop.now();
             progressAt = followedAt;
         }

@@ -62,7 +62,7 @@ final class TimeGrounds implements Grounds {
             return "";
         }
         String situation = generation == null
-                ? "no instance of " + self.service() + " that answers has a cluster"
+                ? "this instance has found no cluster at " + self.service()
                 : "no majority of the voters answers" + missing(roll, roll.lineup(generation));
         if (trustedAfter == null) {
             return situation + ". This platform can't prove that no other instance runs. " + Grounds.remedy(self)

@@ -146,6 +146,17 @@ class MembersTest {
     }
 
     @Test
+    void anInstanceThatIsSlowToStartItsReplicaIsStillAdded() {
+        World world = with(World.Kind.RECORD, 1);
+        SimulatedInstance slow = world.start();
+        MemberId id = slow.seat.id;
+        slow.seat.startMillis = 12_000;
+        world.settle();
+
+        assertThat(slow.seat.id).isEqualTo(id);
+    }
+
+    @Test
     void whileThePlatformIsDownTheClusterElectsAndRemovesButPromotesNobody() {
         World world = with(World.Kind.RECORD, 7);
         world.isPlatformUp = false;

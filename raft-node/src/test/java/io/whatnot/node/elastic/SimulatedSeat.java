@@ -43,6 +43,7 @@ final class SimulatedSeat implements Seat {
 
     final MemberId id;
     final Owner owner;
+    long startMillis;
     private final SimulatedInstance instance;
     private final World world;
     private Generation generation;
@@ -71,6 +72,7 @@ final class SimulatedSeat implements Seat {
     public void follow(Generation joined) {
         assertThat(generation).as("a seat follows once").isNull();
         generation = joined;
+        instance.pause(startMillis);
         isRunning = true;
     }
 
