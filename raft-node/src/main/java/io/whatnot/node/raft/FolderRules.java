@@ -67,8 +67,8 @@ final class FolderRules implements ReplicaRules {
     }
 
     @Override
-    public List<String> voters() {
-        return metadata.metadata().configuration().all();
+    public Voters configuration() {
+        return metadata.metadata().configuration();
     }
 
     /** The nodes in the settings, until there is a configuration. */

@@ -252,7 +252,7 @@ final class LogStateMachine extends StateMachineAdapter {
         LOG.info(
                 "No longer following {}: {}.",
                 describe(context.getLeaderId()),
-                LeadershipReasons.ofFollower(context.getStatus()));
+                LeadershipReasons.ofFollower(context.getStatus(), rules.voters().contains(rules.self())));
         follow(null);
     }
 
@@ -262,8 +262,8 @@ final class LogStateMachine extends StateMachineAdapter {
                 .map(PeerId::toString)
                 .sorted()
                 .toList();
-        // JRaft repeats a configuration, and a new member replays those whose voters are long gone.
-        if (!voters.equals(loggedVoters) && rules.members().containsAll(voters)) {
+        // JRaft repeats a configuration, and a new member replays the old ones.
+        if (!voters.equals(loggedVoters) && voters.equals(rules.configuration().voters())) {
             loggedVoters = voters;
             changes.votersChanged();
             LOG.info("The voters are {}.", voters.stream().map(rules::describe).toList());

@@ -21,6 +21,14 @@ public interface ReplicaRules extends Voter, VoteInterceptor {
     /** This member's name for operators. */
     String name();
 
+    /** The latest configuration, committed or not. */
+    Voters configuration();
+
+    @Override
+    default List<String> voters() {
+        return configuration().all();
+    }
+
     /** The voters and learners, including this member. */
     List<String> members();
 

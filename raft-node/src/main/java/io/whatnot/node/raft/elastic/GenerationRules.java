@@ -46,12 +46,12 @@ final class GenerationRules implements ReplicaRules {
 
     @Override
     public List<String> members() {
-        return store.storage().configuration().members();
+        return configuration().members();
     }
 
     @Override
-    public List<String> voters() {
-        return store.storage().configuration().all();
+    public Voters configuration() {
+        return store.storage().configuration();
     }
 
     @Override
@@ -101,7 +101,7 @@ final class GenerationRules implements ReplicaRules {
      */
     @Override
     public boolean trustsReadIndex(Node leader) {
-        Voters stored = store.storage().configuration();
+        Voters stored = configuration();
         try {
             return stored.old().isEmpty() && stored.voters().equals(MemberNames.of(leader.listPeers()));
         } catch (IllegalStateException steppedDown) {

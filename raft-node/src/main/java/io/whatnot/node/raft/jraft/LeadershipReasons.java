@@ -15,9 +15,12 @@ public final class LeadershipReasons {
     }
 
     /** Why this node does not follow its leader any more. */
-    public static String ofFollower(Status status) {
+    public static String ofFollower(Status status, boolean isVoter) {
         if (status.getRaftError() != RaftError.ERAFTTIMEDOUT) {
             return common(status);
+        }
+        if (!isVoter) {
+            return "it does not answer";
         }
         // JRaft has one code for both cases. A follower asks for votes without a time-out only if its leader told it
         // to.
