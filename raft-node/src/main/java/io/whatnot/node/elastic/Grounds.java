@@ -19,6 +19,6 @@ interface Grounds {
     /** What an operator can do if an absent instance is known to be gone. */
     static String remedy(Self self) {
         return "If you are sure that no instance runs which this one can't reach, run \"whatnot found --connect "
-                + self.id().endpoint() + "\"";
+                + self.id().endpoint() + " --accept-two-clusters\"";
     }
 }

@@ -1,11 +1,13 @@
 package io.whatnot.node.elastic;
 
 import io.whatnot.core.model.ReadableDuration;
+import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.node.raft.elastic.Generation;
 import io.whatnot.node.raft.elastic.Lineup;
 import io.whatnot.node.raft.elastic.MemberId;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,6 +25,8 @@ final class TimeGrounds implements Grounds {
 
     /** The instance with the lowest endpoint goes first, because two takeovers at once stop each other. */
     private static final long HEAD_START_MILLIS = 3_000;
+
+    private static final int SHOWN_MAX = 3;
 
     private final Loop loop;
     private final Self self;
@@ -65,8 +69,8 @@ final class TimeGrounds implements Grounds {
                 ? "this instance has found no cluster at " + self.service()
                 : "no majority of the voters answers" + missing(roll, roll.lineup(generation));
         if (trustedAfter == null) {
-            return situation + ". This platform can't prove that no other instance runs. " + Grounds.remedy(self)
-                    + ", or let the instances decide with trustAfter(...)";
+            return situation + unreachable(roll) + ". This platform can't prove that no other instance runs. "
+                    + Grounds.remedy(self) + ", or let the instances decide with trustAfter(...)";
         }
         String own = self.id().endpoint();
         if (!listed.contains(own)) {
@@ -86,6 +90,16 @@ final class TimeGrounds implements Grounds {
         return listedAt - since >= waitMillis && loop.now() - listedAt <= GAP_MILLIS
                 ? ""
                 : situation + ". The instances go on by themselves when they have watched the list for " + time;
+    }
+
+    /** An instance with another secret runs, and may have a cluster. The operator must know that before founding one. */
+    private static String unreachable(Roll roll) {
+        return new TreeMap<>(roll.absent())
+                .entrySet().stream()
+                        .map(absent -> ". No answer from " + absent.getKey() + ": " + absent.getValue())
+                        .sorted(Comparator.comparing(line -> !line.contains(ClusterSecret.VARIABLE)))
+                        .limit(SHOWN_MAX)
+                        .collect(Collectors.joining());
     }
 
     private static String missing(Roll roll, Lineup lineup) {
