@@ -73,6 +73,7 @@ final class Plan {
                         .findFirst()
                         .map(learner -> new Step(Kind.PROMOTE, learner, "it has caught up")))
                 .or(this::removeLearner)
+                .or(this::removeSurplusLearner)
                 .or(this::addLearner)
                 .or(this::removeLeaver);
     }
@@ -119,6 +120,16 @@ final class Plan {
                 .sorted()
                 .findFirst()
                 .map(learner -> new Step(Kind.REMOVE_LEARNER, learner, whyUseless(learner)));
+    }
+
+    /** A silent learner may come back after another has got its place. */
+    private Optional<Step> removeSurplusLearner() {
+        if (staying.size() < VOTERS || learners().count() <= LEARNERS) {
+            return Optional.empty();
+        }
+        return learners()
+                .min(Comparator.comparing(Roster.Entry::isUpToDate))
+                .map(entry -> new Step(Kind.REMOVE_LEARNER, entry.id(), "there are enough learners"));
     }
 
     private Optional<Step> addLearner() {

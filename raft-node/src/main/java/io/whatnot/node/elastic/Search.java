@@ -27,6 +27,9 @@ final class Search {
 
     private static final long CLIENT_PAUSE_MILLIS = 1_000;
 
+    /** While members answer, the many plain clients ask ever less often, so that they don't hinder an election. */
+    private static final long CLIENT_PAUSE_MILLIS_MAX = 4_000;
+
     /** Each instance knows the leader, so a few are enough, however long the list is. */
     private static final int SAMPLE = 8;
 
@@ -47,6 +50,7 @@ final class Search {
     private Set<String> hints = Set.of();
 
     private Set<String> listed = Set.of();
+    private boolean hasFoundData;
     private boolean isOver;
 
     Search(
@@ -89,9 +93,17 @@ final class Search {
             if (!isOver && !problem.isEmpty()) {
                 report(problem);
             }
-            long pause = self.replica() == Report.Replica.NONE ? CLIENT_PAUSE_MILLIS : MEMBER_PAUSE_MILLIS;
+            long pause = pauseMillis();
             loop.after(isQuick ? QUICK_PAUSE_MILLIS : random.nextLong(pause / 2, 3 * pause / 2), this::round);
         });
+    }
+
+    private long pauseMillis() {
+        if (self.replica() != Report.Replica.NONE) {
+            return MEMBER_PAUSE_MILLIS;
+        }
+        long growth = hasFoundData ? (loop.now() - begunAt) / 4 : 0;
+        return Math.min(CLIENT_PAUSE_MILLIS + growth, CLIENT_PAUSE_MILLIS_MAX);
     }
 
     private void report(String problem) {
@@ -132,7 +144,8 @@ final class Search {
     private Set<String> named(CompletableFuture<Records.Read> read) {
         List<String> rest = new ArrayList<>(listed);
         Set<String> named = new TreeSet<>();
-        while (!rest.isEmpty() && named.size() < SAMPLE) {
+        int sample = hasFoundData ? 1 : SAMPLE;
+        while (!rest.isEmpty() && named.size() < sample) {
             named.add(rest.remove(random.nextInt(rest.size())));
         }
         ClusterRecord record =
@@ -149,6 +162,7 @@ final class Search {
         endpoints.addAll(self.knownEndpoints());
         endpoints.remove(self.id().endpoint());
         return others.ask(endpoints, this::heard).thenApply(answers -> {
+            hasFoundData = answers.reports().anyMatch(report -> report.replica() != Report.Replica.NONE);
             hints = answers.reports()
                     .flatMap(report -> Stream.ofNullable(report.leader()))
                     .map(MemberId::endpoint)

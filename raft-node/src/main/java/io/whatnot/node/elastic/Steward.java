@@ -139,7 +139,7 @@ final class Steward {
         Lineup lineup = own.status().lineup();
         Verdict verdict = Verdict.VERDICT_STAY;
         if (report.replica() == Report.Replica.NONE) {
-            if (!entry.isCalled() && plan.calls(entry)) {
+            if (isSettled(own) && !entry.isCalled() && plan.calls(entry)) {
                 entry.call();
             }
             verdict = entry.isCalled() ? Verdict.VERDICT_JOIN : verdict;

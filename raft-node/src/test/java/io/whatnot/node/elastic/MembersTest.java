@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.node.raft.elastic.Lineup;
 import io.whatnot.node.raft.elastic.MemberId;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -154,6 +155,21 @@ class MembersTest {
         world.settle();
 
         assertThat(slow.seat.id).isEqualTo(id);
+    }
+
+    @Test
+    void aLearnerThatComesBackWhileItIsReplacedIsOneTooMany() {
+        for (long pauseMillis = 3_000; pauseMillis <= 5_000; pauseMillis += 250) {
+            World world = with(World.Kind.RECORD, 8);
+            MemberId learner = Collections.min(world.lineup().learners());
+            world.running()
+                    .filter(it -> !world.lineup().members().contains(it.seat.id))
+                    .forEach(it -> it.seat.startMillis = 1_500);
+            world.at(learner.endpoint()).pause(pauseMillis);
+            world.pass(10_000);
+
+            assertThat(world.lineup().learners()).hasSize(2);
+        }
     }
 
     @Test
