@@ -7,6 +7,7 @@ import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.core.wire.Leftovers;
 import io.whatnot.node.elastic.Instance;
+import io.whatnot.node.raft.elastic.TemporaryFolder;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,7 @@ final class EmbeddedInstance implements ElasticNode {
     @Override
     public void leave() {
         instance.leave();
+        TemporaryFolder.deleteOnExit(host.config().data()); // after SIGTERM, nobody may call close()
     }
 
     @Override

@@ -3,8 +3,10 @@ package io.whatnot.node.raft.elastic;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +29,15 @@ public final class TemporaryFolder {
                             + "). Make that folder writable, in Kubernetes by an emptyDir volume, or name another one"
                             + " by the node setting \"data\"",
                     e);
+        }
+    }
+
+    /** Lets the JVM delete a folder and its present content after all shutdown hooks. A failure is only logged. */
+    public static void deleteOnExit(Path folder) {
+        try (Stream<Path> all = Files.walk(folder)) {
+            all.forEach(path -> path.toFile().deleteOnExit()); // the JVM deletes them in reverse order
+        } catch (IOException | UncheckedIOException | IllegalStateException e) {
+            LOG.debug("the temporary folder {} is gone, or may stay: {}", folder, e.toString());
         }
     }
 
