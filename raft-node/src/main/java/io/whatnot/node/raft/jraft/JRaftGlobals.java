@@ -35,6 +35,27 @@ public final class JRaftGlobals {
     private static final String JRAFT = "com.alipay.sofa.jraft.";
     private static final long IDLE_MILLIS = 100;
 
+    /** JRaft keeps a thread for each core in each static pool. More than this many are started only while all are busy. */
+    private static final int THREADS_KEPT_MAX = 4;
+
+    /** @param property with which a user sets the number of threads that the pool keeps */
+    private record StaticPool(String holder, String field, String property) {
+        ThreadPoolExecutor find() throws ReflectiveOperationException {
+            Field found = Class.forName(JRAFT + holder).getDeclaredField(field);
+            found.setAccessible(true);
+            return (ThreadPoolExecutor) found.get(null);
+        }
+    }
+
+    private static final List<StaticPool> POOLS = List.of(
+            new StaticPool("rpc.RpcUtils", "RPC_CLOSURE_EXECUTOR", "jraft.rpc.closure.threadpool.size.min"),
+            new StaticPool(
+                    "util.ThreadPoolsFactory$GlobalThreadPoolHolder", "INSTANCE", "jraft.closure.threadpool.size.min"),
+            new StaticPool(
+                    "util.ThreadPoolsFactory$InternalClosureExecutorHolder",
+                    "INSTANCE",
+                    "jraft.internal.closure.threadpool.size.min"));
+
     /** The instance for the JRaft classes of this class loader. */
     static final JRaftGlobals INSTANCE = new JRaftGlobals();
 
@@ -45,7 +66,7 @@ public final class JRaftGlobals {
     /** The executors for the answers to appends, one group for each running node. JRaft's default is one static group. */
     private final IdentityHashMap<NodeOptions, ExecutorService[]> senders = new IdentityHashMap<>();
     /** What the next node has to do, because the last one has released everything. */
-    private final List<Change> atFirstStart = new ArrayList<>(List.of(this::loadJRaft));
+    private final List<Change> atFirstStart = new ArrayList<>(List.of(this::loadJRaft, JRaftGlobals::keepFewThreads));
     /** What the last node has to do besides releasing the pools. */
     private final List<Change> atLastStop = new ArrayList<>();
 
@@ -90,10 +111,7 @@ public final class JRaftGlobals {
         if (own != null) {
             Arrays.stream(own).forEach(ExecutorService::shutdown);
             if (senders.isEmpty() && NodeManager.getInstance().getAllNodes().isEmpty()) {
-                atLastStop.add(() -> letThreadsEnd("rpc.RpcUtils", "RPC_CLOSURE_EXECUTOR"));
-                atLastStop.add(() -> letThreadsEnd("util.ThreadPoolsFactory$GlobalThreadPoolHolder", "INSTANCE"));
-                atLastStop.add(
-                        () -> letThreadsEnd("util.ThreadPoolsFactory$InternalClosureExecutorHolder", "INSTANCE"));
+                POOLS.forEach(pool -> atLastStop.add(() -> letThreadsEnd(pool)));
                 makeAll(atLastStop);
             }
         }
@@ -110,15 +128,18 @@ public final class JRaftGlobals {
         changes.clear();
     }
 
-    /** Lets the idle threads of a static pool end. A running node keeps them, because it may fail to start new ones. */
-    private void letThreadsEnd(String holder, String... fields) throws ReflectiveOperationException {
-        Object value = Class.forName(JRAFT + holder);
-        for (String name : fields) {
-            Field field = (value instanceof Class<?> type ? type : value.getClass()).getDeclaredField(name);
-            field.setAccessible(true);
-            value = field.get(value);
+    private static void keepFewThreads() throws ReflectiveOperationException {
+        for (StaticPool which : POOLS) {
+            if (System.getProperty(which.property()) == null) {
+                ThreadPoolExecutor pool = which.find();
+                pool.setCorePoolSize(Math.min(pool.getCorePoolSize(), THREADS_KEPT_MAX));
+            }
         }
-        ThreadPoolExecutor pool = (ThreadPoolExecutor) value;
+    }
+
+    /** Lets the idle threads of a static pool end. A running node keeps them, because it may fail to start new ones. */
+    private void letThreadsEnd(StaticPool which) throws ReflectiveOperationException {
+        ThreadPoolExecutor pool = which.find();
         long usualNanos = pool.getKeepAliveTime(TimeUnit.NANOSECONDS);
         pool.setKeepAliveTime(IDLE_MILLIS, TimeUnit.MILLISECONDS);
         pool.allowCoreThreadTimeOut(true);
