@@ -92,8 +92,11 @@ memory_limits() {
   done <"$1/proc/self/cgroup"
 }
 
-# node_heap ROOT: the heap of a node. It is an eighth of the memory, from 256 MB to 1 GB, and at most 70 % of a container's or service's limit.
-# It has its full size from the start, which saves the time to grow it. The system provides the memory only when it is used.
+# node_heap ROOT [OPTIONS]: the heap of a node. It is an eighth of the memory, from 256 MB to 1 GB, and at most 70 % of a container's or service's limit.
+#
+# Java soon touches all the space that it has for new objects, even in an idle node. So the heap starts small. When that is full, the first
+# collection of old objects, which is still short, gives it its full size for good. It has that size at once if the user's options tune
+# the collector, and with the serial collector of a Java after 21: that of Java 25 puts this collection off until the whole heap is full.
 node_heap() {
   kilobytes=$(sed -n 's/^MemTotal: *\([0-9]*\) kB/\1/p' "$1/proc/meminfo" 2>/dev/null || true)
   megabytes=$((${kilobytes:-8388608} / 1024 / 8))
@@ -103,10 +106,33 @@ node_heap() {
     share=$((limit / 1048576 * 7 / 10))
     [ "$megabytes" -le "$share" ] || megabytes=$share
   done
-  echo "-Xms${megabytes}m -Xmx${megabytes}m"
-  # The serial collector would use a third of the heap for new objects, and soon touch all of that memory.
-  if [ -n "$(collector)" ] && [ "$megabytes" -ge 512 ]; then
-    echo "-Xmn96m"
+  # The serial collector would use a third of a large heap for new objects.
+  young=$((megabytes >= 512 ? 96 : megabytes / 3))
+  if [ "$megabytes" -lt 128 ] || tunes_collector "${2:-}" || { has_few_cores && [ "$(jdk_version)" -gt 21 ]; }; then
+    echo "-Xms${megabytes}m -Xmx${megabytes}m"
+    [ -z "$(collector)" ] || [ "$megabytes" -lt 512 ] || echo "-Xmn${young}m"
+  else
+    # MetaspaceSize keeps the loading of classes from causing that first collection.
+    echo "-Xms40m -Xmx${megabytes}m -XX:MinHeapFreeRatio=99 -XX:MaxHeapFreeRatio=100 -XX:MetaspaceSize=96m"
+    [ -z "$(collector)" ] || echo "-XX:NewSize=8m -XX:MaxNewSize=${young}m -XX:NewRatio=1"
+  fi
+}
+
+tunes_collector() {
+  case " $1 ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}" in
+    *-XX:+Use*GC* | *' -Xmn'* | *' -Xm'??f* | *NewSize* | *NewRatio=* | *OldSize=* | *HeapFreeRatio=* | *MetaspaceSize=* | *PreTouch* | *LargePages*) return 0 ;;
+    *) return 1 ;;
+  esac
+}
+
+# native_trimming OPTIONS: makes Java return the memory that its compilers have freed. Only some builds of Java 17 and 21 know the flag, and some of these
+# call it experimental.
+native_trimming() {
+  case "$1 ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}" in
+    *TrimNativeHeapInterval=*) return 0 ;;
+  esac
+  if grep -qsF TrimNativeHeapInterval "${jdk_release%/*}/lib/server/libjvm.so"; then
+    echo "-XX:+UnlockExperimentalVMOptions -XX:TrimNativeHeapInterval=20000"
   fi
 }
 
@@ -114,7 +140,7 @@ node_heap() {
 # node_heap by a share of the memory or its limit. Java prefers -Xmx to that share.
 node_memory() {
   case ${WHATNOT_HEAP_PERCENT:-} in
-    '') unless_given "$(node_heap '')" "$(collector)" "$1" ;;
+    '') unless_given "$(node_heap '' "$1")" "$(collector)" "$1" ;;
     [1-9] | [1-9][0-9])
       unless_given '' "$(collector)" "$1"
       case "$1 ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}" in
@@ -175,7 +201,7 @@ exec_node() {
   flags=$(jvm_flags) || exit 1
   memory=$(node_memory "${WHATNOT_NODE_OPTS:-}") || exit 2
   # shellcheck disable=SC2046,SC2086 # flags are words
-  exec "$java" $flags $memory $(compiler_limits "${WHATNOT_NODE_OPTS:-}") -XX:+ExitOnOutOfMemoryError \
+  exec "$java" $flags $memory $(compiler_limits "${WHATNOT_NODE_OPTS:-}") $(native_trimming "${WHATNOT_NODE_OPTS:-}") -XX:+ExitOnOutOfMemoryError \
     -Dio.netty.allocator.type=pooled -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled ${archive_flag:+"$archive_flag"} \
     ${WHATNOT_LOG_CONFIG:+-Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider -Dslf4j.internal.verbosity=WARN "-Dlogback.configurationFile=$WHATNOT_LOG_CONFIG"} \
     ${WHATNOT_NODE_OPTS:-} -cp "$jars" io.whatnot.node.NodeMain "$@"

@@ -146,7 +146,26 @@ final class LauncherTest {
         write("machine/proc/self/cgroup", "5:cpu,cpuacct:/\n" + group);
         write("machine/sys/fs/cgroup/" + file, limit);
 
-        assertThat(run("node_heap machine")).startsWith("-Xms" + megabytes + "m -Xmx" + megabytes + "m\n");
+        assertThat(run(fakeJava() + "node_heap machine")).startsWith("-Xms40m -Xmx" + megabytes + "m ");
+        assertThat(run("node_heap machine -XX:+AlwaysPreTouch"))
+                .startsWith("-Xms" + megabytes + "m -Xmx" + megabytes + "m\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-Xmn200m", "-XX:NewRatio=3", "-XX:MaxHeapFreeRatio=50", "-XX:MaxMetaspaceSize=80m", "-XX:+UseG1GC"})
+    void aUserWhoTunesTheCollectorGetsNoFlagsForAGrowingHeap(String option) throws Exception {
+        assertThat(run(fakeJava() + "OMP_NUM_THREADS=2 node_memory " + option))
+                .doesNotContain("-Xms40m", "HeapFreeRatio", "NewRatio", "MetaspaceSize");
+    }
+
+    @Test
+    void onlyAJavaThatKnowsTheFlagTrimsItsNativeMemory() throws Exception {
+        assertThat(run(fakeJava() + "native_trimming ''")).isEmpty();
+
+        write("my java/lib/server/libjvm.so", "TrimNativeHeapInterval");
+        assertThat(run(fakeJava() + "native_trimming ''")).contains("-XX:TrimNativeHeapInterval=");
+        assertThat(run(fakeJava() + "native_trimming -XX:TrimNativeHeapInterval=0"))
+                .isEmpty();
     }
 
     /** Returns the commands that select a Java which prints its arguments. Like that of a version manager, it has no file "release". */
