@@ -60,6 +60,7 @@ final class DocumentedCommandsTest {
             Map.entry("scripts/fuzz", "runs for minutes"),
             Map.entry("scripts/javadoc", "runs Maven"),
             Map.entry("scripts/lint", "downloads its linters; CI runs it"),
+            Map.entry("scripts/footprint", "runs for minutes"),
             Map.entry("scripts/microbench", "runs for minutes"),
             Map.entry("scripts/mutants", "runs for minutes"),
             Map.entry("scripts/quickstart", "CI runs it"),
