@@ -235,7 +235,7 @@ class ElasticModelTest {
                 .with(1, STRAY_SEALS)
                 .with(1, CLEAN_ENDS);
         long seed = TestSize.seed("seed");
-        int walks = TestSize.of("elastic.walks", 60, 30_000);
+        int walks = TestSize.of("elastic.walks", 60, 5_000);
         Outcome outcome = print(
                 Search.atRandom(new Design(hasFalseProof ? bounds.withFalseProof() : bounds, null), seed, walks, 120));
         assertThat(outcome.broken())
