@@ -6,6 +6,8 @@
  * All of them run on one thread, the {@code Loop}, so they need no locks.
  */
 @NullMarked
+@Internal
 package io.whatnot.node.elastic;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -3,6 +3,8 @@
  * package {@code node.elastic} decides who is a member.
  */
 @NullMarked
+@Internal
 package io.whatnot.node.raft.elastic;
 
+import io.whatnot.core.annotation.Internal;
 import org.jspecify.annotations.NullMarked;
