@@ -72,6 +72,10 @@ final class ProofGrounds implements Grounds {
         if (roll.withData().anyMatch(report -> isAfter(Roll.generationOf(report), record.generation()))) {
             return "the platform has returned an outdated record of the cluster; waiting for the current one";
         }
+        if (roll.withData().anyMatch(report -> Generations.isNewer(Roll.generationOf(report), record.generation()))) {
+            return "the record names an older cluster than the one whose data the instances have. If this lasts, delete"
+                    + " the record. " + Grounds.remedy(self);
+        }
         List<Run> missing =
                 living.stream().filter(voter -> roll.of(voter.id()).isEmpty()).toList();
         if (missing.isEmpty() || (mayPassOver && roll.meetsEveryMajority(record.generation()))) {

@@ -7,7 +7,9 @@ import io.whatnot.node.raft.elastic.Lineup;
 import io.whatnot.node.raft.elastic.MemberId;
 import io.whatnot.node.raft.elastic.Seat;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
@@ -27,6 +29,8 @@ final class Self {
 
     /** Without a record: how long after the seal an instance still accepts to be the heir. */
     static final long PROMISE_MILLIS = 8_000;
+
+    private static final int CLUSTERS_MAX = 100;
 
     private final Loop loop;
     private final Host host;
@@ -52,8 +56,8 @@ final class Self {
     private boolean isClosing;
     private long failedAt;
 
-    /** This instance never begins this generation, or an earlier one. */
-    private @Nullable Generation ended;
+    /** By cluster id: this instance never begins the generation with this number, or an earlier one. */
+    private final Map<Long, Long> ended = new LinkedHashMap<>();
 
     private long ballot;
     private long promisedAt;
@@ -193,9 +197,6 @@ final class Self {
                 drop("a new cluster has begun");
             }
         }
-        if (ended != null && ended.clusterId() != its.clusterId()) {
-            ended = null;
-        }
         generation = its;
         contact = leader.id();
         members = leader.status().lineup().members().stream().sorted().toList();
@@ -245,9 +246,11 @@ final class Self {
             return false;
         }
         stopReplica();
-        if (ending != null
-                && (ended == null || ended.clusterId() != ending.clusterId() || ending.number() > ended.number())) {
-            ended = ending;
+        if (ending != null) {
+            ended.merge(ending.clusterId(), ending.number(), Math::max);
+            if (ended.size() > CLUSTERS_MAX) {
+                ended.remove(ended.keySet().iterator().next());
+            }
         }
         ballot = Math.max(ballot, newBallot);
         promisedAt = loop.now();
@@ -271,7 +274,7 @@ final class Self {
      */
     boolean lead(MemberId heir, Generation next, long ofBallot) {
         boolean isOvertaken = ofBallot == 0
-                ? ended != null && ended.clusterId() == next.clusterId() && ended.number() >= next.number()
+                ? ended.getOrDefault(next.clusterId(), 0L) >= next.number()
                 : ofBallot != ballot || !hasPromisedWithin(PROMISE_MILLIS);
         boolean isOfOtherCluster = generation != null && generation.clusterId() != next.clusterId();
         boolean hasBegun = generation != null && !isOfOtherCluster && generation.number() >= next.number();
