@@ -158,7 +158,6 @@ final class KubernetesApi {
     }
 
     private Answer send(Request request, @Nullable Map<String, ?> object, Predicate<String> wanted) throws IOException {
-        Instant deadline = clock.instant().plus(timeout);
         HttpURLConnection connection = open(request);
         try {
             if (object != null) {
@@ -172,7 +171,7 @@ final class KubernetesApi {
                     out.write(bytes);
                 }
             }
-            return receive(connection, deadline, wanted);
+            return receive(connection, wanted);
         } catch (IOException e) {
             throw failure(request, e);
         } finally {
@@ -202,12 +201,11 @@ final class KubernetesApi {
         return connection;
     }
 
-    private Answer receive(HttpURLConnection connection, Instant deadline, Predicate<String> wanted)
-            throws IOException {
+    private Answer receive(HttpURLConnection connection, Predicate<String> wanted) throws IOException {
         int code = connection.getResponseCode();
         InputStream body = code < 400 ? connection.getInputStream() : connection.getErrorStream();
         try {
-            return new Answer(code, body == null ? Json.MISSING : Json.read(new Limited(body, deadline), wanted));
+            return new Answer(code, body == null ? Json.MISSING : Json.read(new Limited(body), wanted));
         } catch (Json.UnreadableException e) {
             if (code / 100 == 2) {
                 throw e;
@@ -280,17 +278,18 @@ final class KubernetesApi {
 
     /** Ends an answer that is too long, or that trickles in: the socket's time-out covers only a single read. */
     private final class Limited extends FilterInputStream {
-        private final Instant deadline;
+        private Instant deadline = Instant.MAX;
         private long bytes;
 
-        Limited(InputStream in, Instant deadline) {
+        Limited(InputStream in) {
             super(in);
-            this.deadline = deadline;
         }
 
         @Override
         public int read(byte[] buffer, int offset, int length) throws IOException {
-            if (clock.instant().isAfter(deadline)) {
+            if (bytes == 0) { // not earlier: a new JVM with little CPU needs seconds to load TLS and the parser
+                deadline = clock.instant().plus(timeout);
+            } else if (clock.instant().isAfter(deadline)) {
                 throw new SocketTimeoutException("the answer is not complete");
             }
             int count = super.read(buffer, offset, length);

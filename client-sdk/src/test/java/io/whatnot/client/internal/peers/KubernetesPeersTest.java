@@ -396,6 +396,12 @@ final class KubernetesPeersTest {
     }
 
     @Test
+    void theTimeForAnAnswerBeginsWithIt() throws IOException {
+        clock = () -> time(3_600 * api.requests.size());
+        assertThat(peers().endpoints()).hasSize(1);
+    }
+
+    @Test
     void boundsTheAnswers() {
         list(100, Collections.nCopies(1_001, listed("me", "10.0.0.1")).toArray(String[]::new));
         assertThatIOException().isThrownBy(peers()::endpoints).withMessageContaining("limit is 1000");
