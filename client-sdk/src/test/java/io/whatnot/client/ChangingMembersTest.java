@@ -7,6 +7,8 @@ import io.whatnot.client.internal.Simulated;
 import io.whatnot.client.internal.base.ClientOptions;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.wire.ClusterId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,9 +28,16 @@ final class ChangingMembersTest {
             Simulated.options(List.of(OWN), "ann", "", 10_000, 120_000, 0.01, true, recoveries::add);
     private final NamespaceManager client = cluster.client(options);
     private String waitsFor = "";
+    private long ownClusterId = 1;
 
     private void followOwnInstance() {
-        Simulated.followOwnInstance(client, () -> waitsFor);
+        Simulated.followOwnInstance(
+                client,
+                () -> waitsFor,
+                () -> V1.StatusReply.newBuilder()
+                        .setLeader(cluster.leader(OWN))
+                        .setClusterId(ClusterId.text(ownClusterId))
+                        .build());
     }
 
     /** Starts five members with new addresses; the first leads. */
@@ -158,6 +167,22 @@ final class ChangingMembersTest {
     }
 
     @Test
+    void aClientThatCannotLogInAtItsOwnInstanceStillFollowsIt() {
+        followOwnInstance();
+        own.cannotBeReached();
+        List<String> old = members(0);
+        assertThat(stallMillis()).isLessThan(500);
+
+        old.forEach(member -> cluster.node(member).cannotBeReached());
+        members(10);
+        ownClusterId = 2;
+        cluster.createAnew(2);
+
+        assertThat(stallMillis()).isLessThan(1_000);
+        assertThat(recoveries).hasSize(1);
+    }
+
+    @Test
     void strangersAtAllFormerAddressesDoNotAttractTheClient() {
         followOwnInstance();
         List<String> old = members(0);
@@ -187,6 +212,7 @@ final class ChangingMembersTest {
         vanish(old);
         serving.breakLines();
         cluster.add("m10:1").belongsTo(1);
+        cluster.members = List.of("m10:1");
         cluster.clock.passMillis(200);
         own.watches().get(0).ended(ErrorCode.UNAVAILABLE, "m10:1");
         cluster.clock.passMillis(500);

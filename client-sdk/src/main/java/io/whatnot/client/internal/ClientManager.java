@@ -27,6 +27,7 @@ import io.whatnot.client.internal.watch.WatchStream;
 import io.whatnot.core.model.NamespaceCommand;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
+import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.Wire;
 import java.time.Duration;
@@ -252,9 +253,9 @@ public final class ClientManager implements NamespaceManager {
     }
 
     /** Tells the client that its only configured endpoint is the elastic node in this process. */
-    void followOwnInstance(Supplier<String> waitsFor) {
+    void followOwnInstance(Supplier<String> waitsFor, Supplier<V1.StatusReply> status) {
         this.waitsFor = waitsFor;
-        lock.run(view::followOwnInstance);
+        lock.run(() -> view.followOwnInstance(status));
     }
 
     /** Whether the client has sent all that it has decided to send. A test clock must not run ahead of that. */

@@ -283,7 +283,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     private ClientManager connect(OwnNode node, ClientOptions options, Consumer<String> onNamespace, Runnable release) {
         ClientManager manager = connect(node.isElastic(), options, onNamespace, release);
         if (node.isElastic()) {
-            manager.followOwnInstance(node::waitsFor);
+            manager.followOwnInstance(node::waitsFor, node::status);
         }
         return manager;
     }

@@ -11,6 +11,7 @@ import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Tracing;
 import io.whatnot.core.model.Transaction;
+import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.Wire;
 import java.time.InstantSource;
@@ -122,8 +123,9 @@ public final class Simulated {
     }
 
     /** Treats the client's only endpoint as the elastic node in its process. */
-    public static void followOwnInstance(NamespaceManager client, Supplier<String> waitsFor) {
-        manager(client).followOwnInstance(waitsFor);
+    public static void followOwnInstance(
+            NamespaceManager client, Supplier<String> waitsFor, Supplier<V1.StatusReply> status) {
+        manager(client).followOwnInstance(waitsFor, status);
     }
 
     /** The endpoints that the client knows. */

@@ -3,6 +3,7 @@ package io.whatnot.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.whatnot.client.Credentials;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
@@ -46,6 +47,7 @@ final class InstancesTest {
                 .withPeers(service.instanceAt(FreePorts.pairs(1).get(0)))
                 .tls(secret)
                 .requestTimeout(Duration.ofMinutes(2))
+                .withNodeSetting("raft.electionTimeoutMillis", "3000") // eight instances share a busy machine
                 .withNodeSetting("raft.snapshotEntries", Integer.toString(SNAPSHOT_ENTRIES));
     }
 
@@ -95,6 +97,21 @@ final class InstancesTest {
         plain.admin().changeSettings(Map.of("pathRate", 600L));
         assertThat(setting(first, "pathRate")).isEqualTo(600);
         assertThat(plain.health().isHealthy()).isTrue();
+    }
+
+    @Test
+    void anInstanceWithoutDataLogsInByPassword() throws Exception {
+        NamespaceManager first = start(instance().withAcls("ada"));
+        while (running.size() < 7) {
+            start(instance().withAcls("ada"));
+        }
+        SOON.until(() -> first.admin().members().size() == 7);
+        first.access().setPassword("ada", "a long password".toCharArray());
+
+        NamespaceManager plain =
+                start(instance().withAcls("ada").credentials(Credentials.password("ada", "a long password")));
+
+        assertThat(plain.access().whoAmI().user()).isEqualTo("ada");
     }
 
     @Test

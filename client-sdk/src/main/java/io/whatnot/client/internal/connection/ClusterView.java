@@ -4,6 +4,7 @@ import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.Errors;
+import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.ClusterId;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.StreamFailure;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -36,6 +38,8 @@ public final class ClusterView {
     private int turn;
     /** The endpoint of the elastic node in this process; null if there is none. */
     private @Nullable String ownInstance;
+    /** Reads that node's status within the process. */
+    private Supplier<V1.StatusReply> ownStatus = V1.StatusReply::getDefaultInstance;
 
     /** The id of the client's cluster; 0 until a node reports one. */
     private long clusterId;
@@ -61,8 +65,12 @@ public final class ClusterView {
     /**
      * Notes that the only configured endpoint is an elastic node in this process. It outlives all members and knows
      * the current ones. So the client asks it first, and it alone says which cluster is the client's.
+     *
+     * @param status is read when the connection to that node fails. A node without data has no users, so a client with
+     *     a password can't log in there
      */
-    public void followOwnInstance() {
+    public void followOwnInstance(Supplier<V1.StatusReply> status) {
+        ownStatus = status;
         ownInstance = context.options().endpoints().get(0);
     }
 
@@ -120,7 +128,7 @@ public final class ClusterView {
         if (failuresAtDoubt < 0) {
             failuresAtDoubt = failures;
         }
-        if (ownInstance == null ? hasReplacedOurs(node) : endpoint.equals(ownInstance)) {
+        if (ownInstance == null ? hasReplacedOurs(node) : isOfOwnInstance(endpoint, reportedId)) {
             moveTo(endpoint, reportedId);
             return true;
         }
@@ -132,6 +140,10 @@ public final class ClusterView {
                     ClusterId.text(clusterId));
         }
         return false;
+    }
+
+    private boolean isOfOwnInstance(String endpoint, long reportedId) {
+        return isOwnInstance(endpoint) || ownStatus.get().getClusterId().equals(ClusterId.text(reportedId));
     }
 
     /**
@@ -184,6 +196,9 @@ public final class ClusterView {
         node(endpoint).failed(++failures, context.nanoTime(), end != null && Errors.isRefusal(end) ? end : null);
         if (endpoint.equals(leader)) {
             leader = null;
+        }
+        if (isOwnInstance(endpoint)) {
+            membersAre(ownStatus.get().getLeader().getMembersList());
         }
         turn++;
     }

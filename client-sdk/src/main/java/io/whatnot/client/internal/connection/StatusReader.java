@@ -38,6 +38,9 @@ public final class StatusReader {
     /** The upper limit of the wait for a status. */
     private static final long WAIT_MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
 
+    /** The first handshake of a new JVM can take longer than the wait for the other nodes. */
+    private static final long FIRST_ANSWER_SECONDS_MAX = 10;
+
     private final Wire wire;
     private final Scheduler scheduler;
     private final Duration wait;
@@ -79,6 +82,7 @@ public final class StatusReader {
     public List<Admin.Member> members(List<String> endpoints) throws InterruptedException {
         List<CompletableFuture<V1.StatusReply>> asked =
                 endpoints.stream().map(this::ask).toList();
+        awaitOne(asked);
         V1.StatusReply best = null;
         for (CompletableFuture<V1.StatusReply> one : asked) {
             V1.StatusReply status = reply(one).orElse(null);
@@ -98,6 +102,17 @@ public final class StatusReader {
                 .map(member ->
                         new Admin.Member(member.getNode(), member.getEndpoint(), member.getRaft(), member.getRole()))
                 .toList();
+    }
+
+    /** Waits until one node has answered, or all have failed. */
+    private static void awaitOne(List<CompletableFuture<V1.StatusReply>> asked) throws InterruptedException {
+        CompletableFuture<Void> over = CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new));
+        asked.forEach(one -> one.thenRun(() -> over.complete(null)));
+        try {
+            over.get(FIRST_ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            // the caller reports why no node answers
+        }
     }
 
     private CompletableFuture<V1.StatusReply> ask(String endpoint) {

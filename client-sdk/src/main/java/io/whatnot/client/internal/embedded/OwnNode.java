@@ -5,6 +5,7 @@ import io.whatnot.client.internal.wire.InProcessWire;
 import io.whatnot.core.embedded.ElasticNode;
 import io.whatnot.core.embedded.EmbeddedNode;
 import io.whatnot.core.embedded.NodeStarter;
+import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.Wire;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -97,6 +98,11 @@ public final class OwnNode implements AutoCloseable {
     /** Why an elastic node has no cluster now; empty if it has one. Does not block. */
     public String waitsFor() {
         return node instanceof ElasticNode elastic ? elastic.waitsFor() : "";
+    }
+
+    /** What the node knows of its cluster now. Does not block. */
+    public V1.StatusReply status() {
+        return node.engine().status().build();
     }
 
     /** Returns an in-process wire to the node. Not for an elastic node, which replaces its engine. */
