@@ -10,6 +10,7 @@ import io.whatnot.client.internal.backup.Restore;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.base.Owners;
 import io.whatnot.client.internal.session.Requests;
+import io.whatnot.client.internal.wire.Founding;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.AdminCommand.MemberAction;
 import io.whatnot.core.model.Blocker;
@@ -22,6 +23,7 @@ import io.whatnot.core.model.Scope;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,7 @@ final class ClientAdmin implements Admin {
     private final Function<String, Namespace> namespaces;
     private final Saving saving;
     private final Founding founding;
+    private final InstantSource wallClock;
     private final Requests requests;
     private final MembersReader members;
 
@@ -52,12 +55,14 @@ final class ClientAdmin implements Admin {
             Function<String, Namespace> namespaces,
             Saving saving,
             Founding founding,
+            InstantSource wallClock,
             Requests requests,
             MembersReader members) {
         this.whatnot = whatnot;
         this.namespaces = namespaces;
         this.saving = saving;
         this.founding = founding;
+        this.wallClock = wallClock;
         this.requests = requests;
         this.members = members;
     }
@@ -209,7 +214,7 @@ final class ClientAdmin implements Admin {
 
     @Override
     public Restored restore(Path file, LongConsumer progress) throws IOException, InterruptedException {
-        return new Restore(whatnot, requests).from(file, progress);
+        return new Restore(whatnot, requests, wallClock).from(file, progress);
     }
 
     // ---- members

@@ -24,6 +24,7 @@ import io.whatnot.client.internal.recipe.RecipeContext;
 import io.whatnot.client.internal.session.Requests;
 import io.whatnot.client.internal.session.SessionKeeper;
 import io.whatnot.client.internal.watch.WatchStream;
+import io.whatnot.client.internal.wire.Founding;
 import io.whatnot.core.model.NamespaceCommand;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
@@ -64,6 +65,7 @@ public final class ClientManager implements NamespaceManager {
     private final Executor threads;
     private final RecipeContext recipes;
     private final Wire wire;
+    private final InstantSource wallClock;
     private final ClusterView view;
     private final Consumer<String> onNamespace;
     private final Supplier<NamespaceManager> ownNamespaces;
@@ -110,6 +112,7 @@ public final class ClientManager implements NamespaceManager {
         this.context = new ClientContext(options, scheduler, callbacks, random);
         this.lock = context.lock();
         this.wire = wire;
+        this.wallClock = wallClock;
         this.threads = threads;
         this.recipes = new RecipeContext(context, threads, wallClock);
         this.view = new ClusterView(context, begin);
@@ -203,6 +206,7 @@ public final class ClientManager implements NamespaceManager {
                         wire,
                         context.options().endpoints().get(0),
                         context.options().requestMillis()),
+                wallClock,
                 other != null && other.get() instanceof ClientManager manager ? manager.requests : requests,
                 () -> new StatusReader(wire, context.scheduler(), MEMBERS_WAIT).members(endpoints()));
     }

@@ -13,6 +13,7 @@ import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,17 +24,19 @@ final class GrowingTokens {
 
     private final NamespaceManager whatnot;
     private final Requests requests;
+    private final InstantSource wallClock;
 
-    GrowingTokens(NamespaceManager whatnot, Requests requests) {
+    GrowingTokens(NamespaceManager whatnot, Requests requests, InstantSource wallClock) {
         this.whatnot = whatnot;
         this.requests = requests;
+        this.wallClock = wallClock;
     }
 
     /** Raises the epoch if this is another cluster. Returns a note if the operator may have to do more. */
     Optional<String> exceed(Origin backup) throws InterruptedException {
         List<NodeStatus> nodes = whatnot.nodes();
         Origin here = Origin.of(nodes);
-        long epoch = NeededEpoch.of(here, backup, System.currentTimeMillis());
+        long epoch = NeededEpoch.of(here, backup, wallClock.millis());
         boolean idsAreKnown = !backup.clusterId().isEmpty() && !here.clusterId().isEmpty();
         if ((idsAreKnown && backup.clusterId().equals(here.clusterId())) || here.epoch() >= epoch) {
             return Optional.empty();

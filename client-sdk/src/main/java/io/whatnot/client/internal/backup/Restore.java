@@ -30,6 +30,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -63,6 +64,7 @@ public final class Restore {
 
     private final NamespaceManager whatnot;
     private final Requests requests;
+    private final InstantSource wallClock;
     private final Deque<Sent> inFlight = new ArrayDeque<>();
     private final Map<String, Long> counts = new LinkedHashMap<>();
     private final List<String> notes = new ArrayList<>();
@@ -89,9 +91,10 @@ public final class Restore {
     }
 
     /** @param requests the requests of a client that may administer the cluster */
-    public Restore(NamespaceManager whatnot, Requests requests) {
+    public Restore(NamespaceManager whatnot, Requests requests, InstantSource wallClock) {
         this.whatnot = whatnot;
         this.requests = requests;
+        this.wallClock = wallClock;
     }
 
     /** Restores a file, and reports the number of each line that it sends. */
@@ -108,7 +111,7 @@ public final class Restore {
         });
         awaitLevel();
         accessControl = whatnot.access().whoAmI().accessControl();
-        Optional<String> tokens = new GrowingTokens(whatnot, requests).exceed(origin);
+        Optional<String> tokens = new GrowingTokens(whatnot, requests, wallClock).exceed(origin);
         try {
             read(file, (number, line, command) -> {
                 send(number, line, command);

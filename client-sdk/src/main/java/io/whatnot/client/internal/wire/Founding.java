@@ -1,4 +1,4 @@
-package io.whatnot.client.internal;
+package io.whatnot.client.internal.wire;
 
 import io.grpc.Status;
 import io.whatnot.client.Outcome;
@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Sends an operator's word to one instance, once. If two instances got it, each could found a cluster. */
-record Founding(Wire wire, String endpoint, long timeoutMillis) {
-    String send() throws InterruptedException {
+public record Founding(Wire wire, String endpoint, long timeoutMillis) {
+    public String send() throws InterruptedException {
         requireConnection();
         try {
             V1.FoundReply reply = wire.found(endpoint, timeoutMillis).get();
