@@ -19,6 +19,19 @@ import org.junit.jupiter.params.provider.MethodSource;
  * What a node that lost its memory may do: every state within bounds, and what goes wrong where a rule is left out. Further with
  * {@code -Damnesia.terms=4 -Damnesia.entries=3 -Damnesia.crashes=3} (and {@code -Damnesia.states=}, where memory ends), and at
  * random with {@code -Damnesia.walks=} and {@code -Dseed=}. docs/amnesia.md has the rules.
+ *
+ * <p>The larger explorations need {@code -Dtests.excluded=none}. A state takes 20 bytes; {@code -Dtest.jvm.args=} sets the heap.
+ *
+ * <ul>
+ *   <li>A message may arrive late, several times, or never. An acknowledgement from before a crash still counts, as in JRaft.
+ *   <li>A crash and the following start are one step, because a stopped node behaves like a node that receives no messages.
+ *   <li>Every voter may start an election at any time, so {@code TimeoutNow} and the pre-vote need no separate steps.
+ *   <li>There are no clocks, so the wait after a start is not checked.
+ *   <li>There are no snapshots. Installing one equals receiving its entries, so a snapshot must say whether it contains the
+ *       entry {@code Rejoined}.
+ *   <li>States are identified by 64-bit fingerprints, so two can be mistaken for one. With 11 million states, the probability
+ *       is 3 in a million.
+ * </ul>
  */
 class AmnesiaModelTest {
     private static final long STATES = Long.getLong("amnesia.states", 20_000_000);
