@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.whatnot.client.Consistency;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
@@ -31,6 +33,7 @@ import io.whatnot.node.raft.elastic.Seat.Change;
 import io.whatnot.node.raft.v1.ElasticMessages.InstanceRequest;
 import io.whatnot.node.raft.v1.ElasticMessages.InstanceResponse;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -341,6 +344,47 @@ final class SeatTest {
         assertThat(two.seat.status().leader()).isEqualTo(one.id);
         assertThat(two.host.node().status().getRevision())
                 .isEqualTo(one.host.node().status().getRevision());
+    }
+
+    @Test
+    void aCleanedTemporaryFolderLosesNothing() throws Exception {
+        settings.put("raft.snapshotEntries", "100");
+        Place one = new Place().lead(FIRST);
+        Namespace app = one.connect().namespace("app");
+        for (int i = 0; i < 250; i++) {
+            app.put("/a", Value.of("v" + i));
+        }
+        soon().until(() -> one.host.node().status().getCountersOrThrow("snapshots") == 2);
+        MoreFiles.deleteDirectoryContents(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+
+        Place two = one.add(Change.ADD_VOTER, new Place(), FIRST);
+        MoreFiles.deleteDirectoryContents(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+        one.seat.seal();
+        two.seat.seal();
+        two.lead(WITHOUT_LOSS);
+
+        assertThat(two.connect().namespace("app").get("/a").map(it -> it.value().text()))
+                .contains("v249");
+    }
+
+    @Test
+    @Tag("thorough")
+    void theOnlyVoterGoesOnWhileItsSnapshotsFail() throws Exception {
+        settings.put("raft.snapshotEntries", "100");
+        Place one = new Place().lead(FIRST);
+        Namespace app = one.connect().namespace("app");
+        MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+        Files.createFile(folder);
+        for (int i = 0; i < 250; i++) {
+            app.put("/a", Value.of("v" + i));
+        }
+        assertThat(one.host.node().status().getCountersOrThrow("snapshots")).isZero();
+
+        Files.delete(folder);
+        soon().until(() -> {
+            app.put("/b", Value.of("more"));
+            return one.host.node().status().getCountersOrThrow("snapshots") > 0;
+        });
     }
 
     @Test

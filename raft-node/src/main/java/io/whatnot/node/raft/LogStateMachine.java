@@ -41,6 +41,8 @@ import org.slf4j.LoggerFactory;
 final class LogStateMachine extends StateMachineAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(LogStateMachine.class);
 
+    private static final long SNAPSHOT_AGAIN_SECONDS = 5;
+
     private final ReplicatedLog.Listener listener;
     private final ReplicaRules rules;
     private final ReplicaStore store;
@@ -73,6 +75,7 @@ final class LogStateMachine extends StateMachineAdapter {
     private volatile long bytesAfterSnapshot;
     private final AtomicLong snapshotCount = new AtomicLong();
     private volatile long snapshotMillis;
+    private volatile long snapshotAgainNanos = System.nanoTime();
 
     LogStateMachine(
             ReplicatedLog.Listener listener,
@@ -295,23 +298,44 @@ final class LogStateMachine extends StateMachineAdapter {
         boolean due = appliedIndex - snapshotIndex >= entries
                 || storage.bytes() - bytesAfterSnapshot >= bytes
                 || storage.bytes() >= bytesMax;
-        if (due && appliedIndex > snapshotIndex && snapshotUnderWay.compareAndSet(false, true)) {
+        if (due
+                && appliedIndex > snapshotIndex
+                && System.nanoTime() - snapshotAgainNanos >= 0
+                && snapshotUnderWay.compareAndSet(false, true)) {
             long index = appliedIndex;
             long begun = System.nanoTime();
             Closure done = status -> {
                 if (status.isOk()) {
                     snapshotMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
-                    snapshotCount.incrementAndGet();
                     snapshotIndex = Math.max(snapshotIndex, index);
                     bytesAfterSnapshot = storage.bytes();
+                    store.snapshotSaved();
+                    snapshotCount.incrementAndGet();
                 } else {
                     LOG.warn("the snapshot failed: {}", status.getErrorMsg());
                 }
                 snapshotUnderWay.set(false);
             };
             // JRaft adds a task to the queue of the apply thread. If that is full, this thread would wait for itself.
-            snapshots.execute(() -> node.snapshot(done));
+            snapshots.execute(() -> {
+                try {
+                    store.prepareSnapshot();
+                    node.snapshot(done);
+                } catch (IOException e) {
+                    done.run(putOff(e));
+                }
+            });
         }
+    }
+
+    private Status putOff(IOException why) {
+        snapshotAgainNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(SNAPSHOT_AGAIN_SECONDS);
+        return new Status(
+                RaftError.EAGAIN,
+                "it can't be written to %s (%s). Make that folder writable, or free disk space; when the log is full,"
+                        + " the cluster refuses changes",
+                store.snapshots(),
+                why);
     }
 
     /** The index of the last entry that was applied or restored from a snapshot. */
@@ -345,6 +369,9 @@ final class LogStateMachine extends StateMachineAdapter {
         try {
             SnapshotFiles.write(state, writer.getCurrentMeta(), of, store.isOnDisk(), snapshotsMaySleep);
         } catch (IOException e) {
+            if (store.outlivesFailedSnapshot()) {
+                return putOff(e);
+            }
             LOG.error("the snapshot can't be written to {}", of, e);
             fatal.stop("a snapshot can't be written to " + of + ": " + e.getMessage()
                     + ". Without snapshots the log would grow without limit. Make the folder writable, or free"

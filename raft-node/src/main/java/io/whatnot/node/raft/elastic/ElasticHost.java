@@ -5,6 +5,7 @@ import io.whatnot.node.raft.NodeLog;
 import io.whatnot.node.raft.RaftPort;
 import io.whatnot.node.raft.ReplicaOptions;
 import io.whatnot.node.raft.transport.RaftRpcClient;
+import io.whatnot.node.raft.transport.RaftRpcServer;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -15,7 +16,7 @@ public final class ElasticHost implements Host {
             + " WHATNOT_ADDRESS to host:port, with a host of this machine where both are free";
 
     /** Elastic and other nodes refuse each other, because they give different names for their cluster. */
-    private static final String SUFFIX = " (elastic)";
+    private static final String SUFFIX = RaftRpcServer.ELASTIC;
 
     /** Puts an engine and the servers for clients around the log of a seat. */
     public interface Nodes {

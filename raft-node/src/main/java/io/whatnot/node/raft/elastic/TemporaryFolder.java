@@ -14,6 +14,9 @@ import org.slf4j.LoggerFactory;
 public final class TemporaryFolder {
     private static final Logger LOG = LoggerFactory.getLogger(TemporaryFolder.class);
 
+    static final String REMEDY = "Make that folder writable, in Kubernetes by an emptyDir volume, or name another one"
+            + " by the node setting \"data\"";
+
     private TemporaryFolder() {}
 
     /** Creates a folder with a new name. */
@@ -26,8 +29,7 @@ public final class TemporaryFolder {
         } catch (IOException e) {
             throw new IOException(
                     "an instance needs a temporary folder for snapshots, but can't create one in " + parent + " (" + e
-                            + "). Make that folder writable, in Kubernetes by an emptyDir volume, or name another one"
-                            + " by the node setting \"data\"",
+                            + "). " + REMEDY,
                     e);
         }
     }

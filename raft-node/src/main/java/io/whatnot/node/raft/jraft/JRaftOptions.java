@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import io.whatnot.node.raft.log.ReplicaStore;
 
 /** How Whatnot configures JRaft. */
@@ -40,6 +41,11 @@ public final class JRaftOptions {
             @Override
             public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions raftOptions) {
                 return store.metadata();
+            }
+
+            @Override
+            public SnapshotStorage createSnapshotStorage(NodeOptions options) {
+                return store.snapshotStorage(options.getRaftOptions());
             }
         });
         RaftOptions raftOptions = nodeOptions.getRaftOptions();

@@ -53,6 +53,9 @@ import org.slf4j.LoggerFactory;
 public final class RaftRpcServer implements RpcServer {
     private static final Logger LOG = LoggerFactory.getLogger(RaftRpcServer.class);
 
+    /** Ends the cluster name of an elastic instance, so that other nodes of all versions refuse it. */
+    public static final String ELASTIC = " (elastic)";
+
     private static final long CLOSE_MILLIS = 500;
 
     /** A stream is closed if the other node leaves more than this many bytes of responses unread. */
@@ -274,11 +277,15 @@ public final class RaftRpcServer implements RpcServer {
         private boolean greet(RaftMessages.Frame frame) {
             if (!frame.hasHello() || !frame.getHello().getCluster().equals(cluster)) {
                 String theirs = frame.getHello().getCluster();
+                String rule = theirs.endsWith(ELASTIC) == cluster.endsWith(ELASTIC)
+                        ? ""
+                        : "; elastic instances and nodes with folders can't be in one cluster";
                 if (mayWarnOfStranger()) {
-                    LOG.warn("refused a node of cluster \"{}\"; this node belongs to \"{}\"", theirs, cluster);
+                    LOG.warn("refused a node of cluster \"{}\"; this node belongs to \"{}\"{}", theirs, cluster, rule);
                 }
                 stream.fail(new StreamFailure(
-                        StreamFailure.Kind.REFUSED, "this is cluster \"" + cluster + "\", not \"" + theirs + "\""));
+                        StreamFailure.Kind.REFUSED,
+                        "this is cluster \"" + cluster + "\", not \"" + theirs + "\"" + rule));
                 return false;
             }
             remote = frame.getHello().getNode();
