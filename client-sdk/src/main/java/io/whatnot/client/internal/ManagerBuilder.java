@@ -78,6 +78,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
 
     @Override
     public NamespaceManager.Builder cluster(String name) {
+        Objects.requireNonNull(name, "the name of a cluster must not be null");
         if (name.length() > CLUSTER_NAME_MAX) {
             throw new IllegalArgumentException("the name of a cluster has at most " + CLUSTER_NAME_MAX
                     + " characters, but this one has " + name.length());

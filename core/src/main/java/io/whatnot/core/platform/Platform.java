@@ -33,6 +33,11 @@ public interface Platform {
     /** The endpoints of all instances that may be running, ready or not, including this one. */
     List<String> endpoints() throws IOException;
 
+    /** How old the answer of {@link #endpoints} may be. The last instance waits so long for a successor. Does not block. */
+    default Duration listAge() {
+        return Duration.ZERO;
+    }
+
     /** Describes this process, so that other instances can ask for its {@linkplain #fateOf fate}. */
     default Identity identify() throws IOException {
         return Identity.UNKNOWN;

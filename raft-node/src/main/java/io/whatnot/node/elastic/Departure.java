@@ -1,6 +1,7 @@
 package io.whatnot.node.elastic;
 
 import io.whatnot.node.raft.elastic.Generation;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +30,11 @@ final class Departure {
     private final @Nullable Records records;
     private final Supplier<Optional<Steward>> steward;
     private final long deadline;
+    /** From then on, the list has all instances that had begun to start before this departure. */
+    private final long listIsFreshAt;
+
+    private boolean hasSaidWhy;
+    private boolean hasSaidLast;
 
     Departure(Loop loop, Self self, Others others, @Nullable Records records, Supplier<Optional<Steward>> steward) {
         this.loop = loop;
@@ -37,6 +43,8 @@ final class Departure {
         this.records = records;
         this.steward = steward;
         this.deadline = loop.now() + MILLIS_MAX;
+        Duration age = others.listAge();
+        this.listIsFreshAt = age.compareTo(Duration.ofMillis(MILLIS_MAX)) < 0 ? loop.now() + age.toMillis() : deadline;
     }
 
     /** Completes when this instance has no data, or nobody can take it, or the time is over. */
@@ -50,7 +58,12 @@ final class Departure {
             }
         });
         check(over);
-        return over;
+        return over.whenComplete((isInTime, failure) -> {
+            if (isLast() && !hasSaidLast) {
+                hasSaidLast = true;
+                LOG.warn("This is the last instance. The cluster's data ends with it.");
+            }
+        });
     }
 
     private void check(CompletableFuture<Boolean> over) {
@@ -60,6 +73,14 @@ final class Departure {
         if (self.replica() == Report.Replica.NONE) {
             over.complete(true);
         } else if (!isLast()) {
+            loop.after(POLL_MILLIS, () -> check(over));
+        } else if (loop.now() - listIsFreshAt < 0) {
+            if (!hasSaidWhy) {
+                hasSaidWhy = true;
+                LOG.info(
+                        "This is the last voter. It waits {} ms for a successor, which a cached list may lack.",
+                        listIsFreshAt - loop.now());
+            }
             loop.after(POLL_MILLIS, () -> check(over));
         } else {
             others.list().exceptionally(failure -> Set.of()).thenAccept(listed -> {
@@ -86,7 +107,6 @@ final class Departure {
         if (!isLast()) {
             return CompletableFuture.completedFuture(false);
         }
-        LOG.info("This is the last instance. The cluster's data ends with it.");
         Generation generation = Objects.requireNonNull(self.generation());
         self.stopReplica();
         boolean hasHolders = self.status().hasHolders();

@@ -56,18 +56,21 @@ final class Loop implements Executor {
     }
 
     /** Calls the platform on another thread. The future completes on the loop, also if the call hangs. */
-    <T> CompletableFuture<T> platform(Callable<T> call) {
+    <T> CompletableFuture<T> platform(String method, Callable<T> call) {
+        String name = "Peers." + method + "()";
         CompletableFuture<T> result = new CompletableFuture<>();
         FutureTask<Boolean> task = new FutureTask<>(() -> {
             try {
-                return result.complete(Objects.requireNonNull(call.call(), "the platform returned null"));
-            } catch (Exception | LinkageError e) {
+                return result.complete(Objects.requireNonNull(call.call(), "it has returned null"));
+            } catch (IOException e) {
                 return result.completeExceptionally(e);
+            } catch (Exception | LinkageError e) {
+                return result.completeExceptionally(new IOException(name + " has failed: " + e, e));
             }
         });
         Scheduler.Timer limit = after(PLATFORM_MILLIS, () -> {
             result.completeExceptionally(
-                    new IOException("the platform did not answer within " + PLATFORM_MILLIS / 1_000 + " s"));
+                    new IOException(name + " did not answer within " + PLATFORM_MILLIS / 1_000 + " s"));
             task.cancel(true);
         });
         try {

@@ -5,6 +5,7 @@ import io.whatnot.core.wire.Endpoints;
 import io.whatnot.node.raft.elastic.InstanceCalls;
 import io.whatnot.node.raft.v1.ElasticMessages.InstanceRequest;
 import io.whatnot.node.raft.v1.ElasticMessages.Verdict;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
@@ -47,15 +48,21 @@ final class Others {
 
     /** The endpoints of all instances, which should include this one. */
     CompletableFuture<Set<String>> list() {
-        return loop.platform(() -> platform.endpoints().stream()
-                .map(Endpoints::checked)
-                .limit(LISTED_MAX)
-                .collect(Collectors.toCollection(TreeSet::new)));
+        return loop.platform(
+                "endpoints",
+                () -> platform.endpoints().stream()
+                        .map(endpoint -> Endpoints.checked(String.valueOf(endpoint)))
+                        .limit(LISTED_MAX)
+                        .collect(Collectors.toCollection(TreeSet::new)));
+    }
+
+    Duration listAge() {
+        return platform.listAge();
     }
 
     /** Never fails: a platform that does not answer proves nothing. */
     CompletableFuture<Platform.Fate> fateOf(Run run) {
-        return loop.platform(() -> platform.fateOf(run.identity()))
+        return loop.platform("fateOf", () -> platform.fateOf(run.identity()))
                 .exceptionally(failure -> Platform.Fate.unknown(Loop.reason(failure)));
     }
 

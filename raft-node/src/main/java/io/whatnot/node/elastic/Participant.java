@@ -12,6 +12,7 @@ import io.whatnot.node.raft.v1.ElasticMessages.LeadRequest;
 import io.whatnot.node.raft.v1.ElasticMessages.SealRequest;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -28,7 +29,7 @@ final class Participant {
     private static final long IDENTIFY_MILLIS = 1_000;
 
     /** A platform may learn only after a few seconds that a process runs. */
-    private static final int QUIET_FAILURES = 5;
+    private static final long QUIET_MILLIS = 5_000;
 
     private final Loop loop;
     private final Platform platform;
@@ -56,7 +57,8 @@ final class Participant {
         this.loop = loop;
         this.platform = platform;
         this.calls = host.calls();
-        this.self = new Self(loop, host, Owner::new, random, platform.service(), endpoint, levelMax);
+        String service = Objects.requireNonNull(platform.service(), "Peers.service() must not return null");
+        this.self = new Self(loop, host, Owner::new, random, service, endpoint, levelMax);
         this.others = new Others(loop, platform, calls);
         this.records = platform.recordOf(cluster)
                 .map(store -> new Records(loop, store))
@@ -79,20 +81,22 @@ final class Participant {
     void start() throws IOException {
         self.open();
         calls.answerWith(request -> CompletableFuture.supplyAsync(() -> answer(request), loop));
-        loop.execute(() -> identify(0));
+        loop.execute(() -> identify(loop.now()));
         loop.execute(seeker::wake);
     }
 
-    private void identify(int failures) {
-        loop.platform(platform::identify).whenComplete((identity, failure) -> {
+    private void identify(long begunAt) {
+        loop.platform("identify", platform::identify).whenComplete((identity, failure) -> {
             if (failure == null) {
                 anonymous.isOver();
                 self.identifiedAs(identity);
             } else if (!isClosed) {
-                if (failures >= QUIET_FAILURES) {
+                if (loop.now() - begunAt >= QUIET_MILLIS) {
                     anonymous.is(Loop.reason(failure));
+                } else {
+                    anonymous.mayBe(Loop.reason(failure));
                 }
-                loop.after(IDENTIFY_MILLIS, () -> identify(failures + 1));
+                loop.after(IDENTIFY_MILLIS, () -> identify(begunAt));
             }
         });
     }
@@ -210,7 +214,10 @@ final class Participant {
 
         @Override
         public String waitsFor() {
-            return waiting.text();
+            String problem = waiting.text();
+            return problem.isEmpty() || anonymous.text().isEmpty()
+                    ? problem
+                    : problem + ". This instance can't vote until its platform has described it: " + anonymous.text();
         }
 
         @Override

@@ -27,7 +27,7 @@ final class Records {
     }
 
     CompletableFuture<Read> read() {
-        return loop.platform(() -> {
+        return loop.platform("recordOf(...).read", () -> {
             Platform.RecordStore.Version version = store.read().orElse(null);
             return new Read(version == null ? null : ClusterRecord.parse(version.text()), version);
         });
@@ -36,6 +36,8 @@ final class Records {
     /** Completes with false unless the store still has what was read. After a failure, the write may have happened. */
     CompletableFuture<Boolean> replace(Read read, ClusterRecord next) {
         Platform.RecordStore.Version version = read.version();
-        return loop.platform(() -> version == null ? store.create(next.text()) : store.replace(version, next.text()));
+        return loop.platform(
+                version == null ? "recordOf(...).create" : "recordOf(...).replace",
+                () -> version == null ? store.create(next.text()) : store.replace(version, next.text()));
     }
 }

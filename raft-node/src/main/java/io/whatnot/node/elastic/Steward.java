@@ -39,6 +39,7 @@ final class Steward {
     private final Register register;
     private final Runnable changed;
     private final Set<MemberId> ended = new HashSet<>();
+    private final Set<MemberId> silent = new HashSet<>();
     private final Set<MemberId> inquiring = new HashSet<>();
 
     private Plan.@Nullable Step underWay;
@@ -101,10 +102,14 @@ final class Steward {
         }
     }
 
-    /** Asks the platform about silent members. */
+    /** Logs silent members, and asks the platform about them. */
     private void inquire(Set<MemberId> members) {
         ended.retainAll(members);
+        silent.removeIf(member -> !members.contains(member) || !roster.isSilent(member));
         for (MemberId member : members) {
+            if (roster.isSilent(member) && silent.add(member)) {
+                LOG.warn("The member {} does not follow this leader.", member);
+            }
             if (roster.isSilent(member) && !ended.contains(member) && inquiring.add(member)) {
                 others.fateOf(runOf(member)).thenAccept(fate -> {
                     loop.after(CHECK_IN_MILLIS, () -> inquiring.remove(member));

@@ -1,6 +1,8 @@
 package io.whatnot.node.elastic;
 
+import io.whatnot.core.model.Epochs;
 import io.whatnot.core.model.ReadableDuration;
+import io.whatnot.core.model.Revision;
 import io.whatnot.core.state.TtlBounds;
 import io.whatnot.core.wire.ClusterId;
 import io.whatnot.node.raft.elastic.Generation;
@@ -69,7 +71,7 @@ final class Succession {
             if (roll.topRevision() > next.firstRevision()) {
                 throw overtaken();
             }
-            return tell(heir(roll, ending), next, ballot, outcome(ending, next));
+            return tell(heir(roll, ending), next, ballot, outcome(ending, next) + warningOfClock(next));
         });
     }
 
@@ -183,6 +185,16 @@ final class Succession {
                 ? begins
                 : begins + " It grants new locks after " + ReadableDuration.ofMillis(next.recoveryMillis())
                         + ", when all earlier ones have ended.";
+    }
+
+    /** Without a record, only the instances remember an epoch that is ahead of the clock. */
+    private String warningOfClock(Generation next) {
+        long epoch = Revision.epochOf(next.firstRevision());
+        long hours = epoch - Revision.epochOf(Epochs.clockFloor(loop.timeOfDay()));
+        return hours <= 0
+                ? ""
+                : " Its epoch " + epoch + " is up to " + hours + " h ahead of the clock. If all instances end in that"
+                        + " time, run \"whatnot admin raise-tokens " + next.firstRevision() + "\" in the next cluster.";
     }
 
     private static IllegalStateException overtaken() {

@@ -1,8 +1,10 @@
 package io.whatnot.node.elastic;
 
+import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.node.raft.elastic.Generation;
 import java.time.Duration;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -19,6 +21,7 @@ final class Takeover {
     /** With a record: how long an instance leaves the work to the one for which it has sealed. */
     private static final long YIELD_MILLIS = 1_500;
 
+    /** An operator is believed, unless an instance is seen to run with another secret. */
     private static final Grounds OPERATORS_WORD = new Grounds() {
         @Override
         public Set<String> concerned() {
@@ -27,7 +30,13 @@ final class Takeover {
 
         @Override
         public String objection(Roll roll) {
-            return "";
+            return new TreeMap<>(roll.absent())
+                    .entrySet().stream()
+                            .filter(absent -> absent.getValue().contains(ClusterSecret.VARIABLE))
+                            .map(absent -> "an instance runs at " + absent.getKey() + ", and may have a cluster ("
+                                    + absent.getValue() + "). Give all instances one secret, or stop that one")
+                            .findFirst()
+                            .orElse("");
         }
     };
 
@@ -110,6 +119,7 @@ final class Takeover {
         return Records.readAny(records)
                 .thenCompose(read -> list.thenCompose(listed -> survey(
                                 listed, new ProofGrounds(self, others, read.record(), listed, false).concerned()))
+                        .thenApply(all -> require(OPERATORS_WORD.objection(all), all))
                         .thenCompose(all -> succession(read, OPERATORS_WORD).execute(all)));
     }
 
@@ -152,11 +162,15 @@ final class Takeover {
             } else if (objection.isEmpty() && loop.now() - Math.max(since, tooFewAt) < LEADERLESS_MILLIS) {
                 objection = "the voters are electing a leader";
             }
-            if (!objection.isEmpty()) {
-                throw new IllegalStateException(objection);
-            }
-            return roll;
+            return require(objection, roll);
         });
+    }
+
+    private static Roll require(String objection, Roll roll) {
+        if (!objection.isEmpty()) {
+            throw new IllegalStateException(objection);
+        }
+        return roll;
     }
 
     private static boolean mayGetLeader(@Nullable ClusterRecord record, Roll roll) {

@@ -92,6 +92,18 @@ class MembersTest {
     }
 
     @Test
+    void theLastVoterWaitsForASuccessorThatItsCachedListLacks() {
+        World world = with(World.Kind.LIST, 1);
+        SimulatedInstance old = world.voters().get(0);
+        world.cachedList = List.of(old.endpoint);
+        world.start().pause(8_000);
+        old.stop();
+
+        assertThat(world.settle()).isLessThan(15_000);
+        assertThat(world.losses).isZero();
+    }
+
+    @Test
     void allStopAtOnceWithoutWaitingForEachOther() {
         World world = with(World.Kind.RECORD, 6);
         world.running().forEach(SimulatedInstance::stop);

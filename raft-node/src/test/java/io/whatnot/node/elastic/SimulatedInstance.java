@@ -35,6 +35,7 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
     SimulatedSeat seat;
     boolean isStopping;
     boolean hasEnded;
+    boolean hasOtherSecret;
     /** Only instances on the same side reach each other. */
     int side;
 
@@ -144,7 +145,9 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
         Timer limit = schedule(timeoutMillis, () -> answer.completeExceptionally(new IOException("no answer in time")));
         world.clock.schedule(world.delay(), () -> {
             SimulatedInstance other = world.at(to);
-            if (other == null) {
+            if (other != null && other.hasOtherSecret != hasOtherSecret) {
+                schedule(0, () -> answer.completeExceptionally(new IOException("its WHATNOT_SECRET differs")));
+            } else if (other == null) {
                 schedule(0, () -> answer.completeExceptionally(new IOException("connection refused")));
             } else if (other.side == side) {
                 other.handler.apply(request).whenComplete((response, failure) -> {
@@ -177,12 +180,20 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
     @Override
     public List<String> endpoints() throws IOException {
         world.requirePlatform();
+        if (world.cachedList != null && isStopping) {
+            return world.cachedList;
+        }
         return Stream.concat(
                         world.running()
                                 .filter(other -> other.service.equals(service))
                                 .map(other -> other.endpoint),
                         world.strangers.stream())
                 .toList();
+    }
+
+    @Override
+    public Duration listAge() {
+        return world.cachedList == null ? Duration.ZERO : Duration.ofSeconds(30);
     }
 
     @Override

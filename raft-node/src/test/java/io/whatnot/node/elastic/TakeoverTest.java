@@ -277,6 +277,19 @@ class TakeoverTest {
     }
 
     @Test
+    void anOperatorFoundsNothingWhileAnInstanceWithAnotherSecretRuns() {
+        World world = new World(World.Kind.LIST, 1);
+        List<SimulatedInstance> instances = world.start(2);
+        instances.get(1).hasOtherSecret = true;
+        world.pass(1_000);
+        CompletableFuture<String> found = instances.get(0).seat.owner.found();
+        world.passUntil(found::isDone);
+
+        assertThat(found.exceptionally(Loop::reason).join())
+                .contains("an instance runs at 10.0.0.2:7400", "one secret");
+    }
+
+    @Test
     void aTrustedListWithAStrangerFoundsNothingUntilTheStrangerWasAbsentForTheTime() {
         World world = new World(World.Kind.TRUSTED_LIST, 1);
         world.strangers.add("10.9.9.9:7400");

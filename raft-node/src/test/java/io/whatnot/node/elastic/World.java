@@ -44,6 +44,9 @@ final class World {
     private int started;
 
     Function<String, String> zones = endpoint -> "";
+    /** What an instance that stops finds in its cache; null if it has none. */
+    List<String> cachedList;
+
     int level = 12;
     int delayMillisMax = 5;
     boolean hasHolders = true;

@@ -52,12 +52,10 @@ final class ElasticSettings {
             return checked(variable, "the variable WHATNOT_ADDRESS");
         }
         try {
-            return checked(peers.ownEndpoint(), "the address of this instance among " + peers.service());
+            return checked(
+                    String.valueOf(peers.ownEndpoint()), "the address of this instance among " + peers.service());
         } catch (IOException e) {
-            String why = String.valueOf(e.getMessage());
-            String wayOut =
-                    why.contains("WHATNOT_ADDRESS") ? "" : ". Set the variable WHATNOT_ADDRESS to its host:port";
-            throw new UncheckedIOException("this instance can't find its own address: " + why + wayOut, e);
+            throw new UncheckedIOException("this instance can't start: " + e.getMessage(), e);
         }
     }
 

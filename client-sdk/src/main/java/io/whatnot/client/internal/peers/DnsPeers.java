@@ -8,6 +8,7 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -61,6 +62,15 @@ public final class DnsPeers implements Peers.Dns {
         }
         // The last answer that leaves an instance out may be as old as the cache allows.
         return new DnsPeers(name, port, network, time.plus(network.cacheTime()));
+    }
+
+    @Override
+    public Duration listAge() {
+        try {
+            return network.cacheTime();
+        } catch (IllegalStateException cachesForEver) {
+            return ChronoUnit.FOREVER.getDuration();
+        }
     }
 
     @Override
