@@ -25,7 +25,7 @@ final class RestoringSnapshots extends LocalSnapshotStorage {
 
     @Override
     public boolean init(@Nullable Void unused) {
-        return restore(snapshot -> true) && super.init(unused);
+        return restore(snapshot -> true) && super.init(null);
     }
 
     @Override
