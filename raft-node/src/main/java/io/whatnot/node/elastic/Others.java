@@ -8,6 +8,7 @@ import io.whatnot.node.raft.v1.ElasticMessages.Verdict;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -54,6 +55,10 @@ final class Others {
                         .map(endpoint -> Endpoints.checked(String.valueOf(endpoint)))
                         .limit(LISTED_MAX)
                         .collect(Collectors.toCollection(TreeSet::new)));
+    }
+
+    Optional<Duration> trustedAfter() {
+        return platform.trustedAfter();
     }
 
     Duration listAge() {

@@ -111,14 +111,23 @@ final class Steward {
                 LOG.warn("The member {} does not follow this leader.", member);
             }
             if (roster.isSilent(member) && !ended.contains(member) && inquiring.add(member)) {
-                others.fateOf(runOf(member)).thenAccept(fate -> {
+                hasEnded(member).thenAccept(isOver -> {
                     loop.after(CHECK_IN_MILLIS, () -> inquiring.remove(member));
-                    if (fate.hasEnded()) {
+                    if (isOver) {
                         ended.add(member);
                     }
                 });
             }
         }
+    }
+
+    /** A trusted list counts as proof. One look is enough here, because a majority decides on the removal. */
+    private CompletableFuture<Boolean> hasEnded(MemberId member) {
+        return others.trustedAfter()
+                        .filter(time -> roster.isSilentFor(time.toMillis(), member))
+                        .isPresent()
+                ? others.list().handle((listed, failure) -> failure == null && !listed.contains(member.endpoint()))
+                : others.fateOf(runOf(member)).thenApply(Platform.Fate::hasEnded);
     }
 
     private Run runOf(MemberId member) {

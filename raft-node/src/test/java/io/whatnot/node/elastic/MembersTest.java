@@ -146,6 +146,16 @@ class MembersTest {
         assertThat(world.lineup()).isEqualTo(before);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"RECORD", "TRUSTED_LIST"})
+    void oneOfThreeIsRemovedWhenItsEndIsProven(World.Kind kind) {
+        World world = with(kind, 3);
+        world.voters().get(2).kill();
+        world.pass(10_000);
+
+        assertThat(world.lineup().voters()).hasSize(2);
+    }
+
     @Test
     void aSlowLearnerKeepsItsDataWhileNobodyWaitsForItsPlace() {
         World world = with(World.Kind.RECORD, 1);
