@@ -347,6 +347,7 @@ final class SeatTest {
     }
 
     @Test
+    @Tag("thorough")
     void aCleanedTemporaryFolderLosesNothing() throws Exception {
         settings.put("raft.snapshotEntries", "100");
         Place one = new Place().lead(FIRST);

@@ -244,6 +244,7 @@ final class AccessClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void aTokenThatExpiresIsReplacedAndTheSessionGoesOn() throws Exception {
         AtomicInteger supplied = new AtomicInteger();
         Credentials shortLived = Credentials.token(() -> {
@@ -267,6 +268,7 @@ final class AccessClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void anotherPasswordEndsWhatWasBegunWithTheOldOne() throws Exception {
         try (NamespaceManager ada = administrator();
                 NamespaceManager thief = NamespaceManager.builder()

@@ -58,6 +58,7 @@ final class AmnesiaClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void aClusterIsFoundedOnlyWhenAllItsVotersAreThere() throws Exception {
         cluster.start(0);
         cluster.start(1);

@@ -55,6 +55,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -431,6 +432,7 @@ final class ClientServerTest {
     }
 
     @Test
+    @Tag("thorough")
     void aStreamThatNeverSaysAnythingTakesNothingFromOthers() throws Exception {
         List<Client<V1.ControlFrame, V1.ControlReply>> silent = new ArrayList<>();
         for (int i = 0; i < 20; i++) {

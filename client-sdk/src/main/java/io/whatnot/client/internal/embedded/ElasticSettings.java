@@ -55,7 +55,11 @@ final class ElasticSettings {
             return checked(
                     String.valueOf(peers.ownEndpoint()), "the address of this instance among " + peers.service());
         } catch (IOException e) {
-            throw new UncheckedIOException("this instance can't start: " + e.getMessage(), e);
+            String why = String.valueOf(e.getMessage());
+            String wayOut = why.contains("WHATNOT_ADDRESS")
+                    ? ""
+                    : ". If only its address is unknown, set the variable WHATNOT_ADDRESS to its host:port";
+            throw new UncheckedIOException("this instance can't start: " + why + wayOut, e);
         }
     }
 
