@@ -18,7 +18,8 @@ public sealed interface Command
                 ClusterCommand,
                 PoolCommand,
                 PruneCommand,
-                AccessCommand {
+                AccessCommand,
+                KeyCommand {
     /** The name of a command type in metrics and traces: its family and name, such as {@code element_put}. */
     static String nameOf(Class<? extends Command> kind) {
         Class<?> family = kind.getDeclaringClass();

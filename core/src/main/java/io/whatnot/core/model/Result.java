@@ -1,5 +1,6 @@
 package io.whatnot.core.model;
 
+import io.whatnot.core.annotation.Internal;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -631,4 +632,13 @@ public sealed interface Result {
             boolean allowed,
             String role,
             @Nullable Permission permission) implements Result {}
+
+    /**
+     * The answer to a call for the keys of a key namespace.
+     *
+     * @param revision the cluster's revision after the call
+     * @param result what the call did or found
+     */
+    @Internal
+    record Keyed(long revision, KeyResult result) implements Result {}
 }

@@ -1,0 +1,19 @@
+package io.whatnot.core.engine.keys;
+
+/** The watches of one client. Any thread may call the methods; they don't block, and take effect in order. */
+public interface KeyWatchStream {
+    /** Begins a watch. The sink hears {@code created} or {@code rejected}, in the order of these calls. */
+    void create(KeyWatchRequest request);
+
+    /** Ends a watch. The sink hears {@code cancelled}, unless there is no such watch. */
+    void cancel(long id);
+
+    /** Asks for the progress of the whole stream. */
+    void requestProgress();
+
+    /** Reports that the sink has room again. */
+    void resume();
+
+    /** Ends all watches. The sink hears nothing of this. */
+    void close();
+}
