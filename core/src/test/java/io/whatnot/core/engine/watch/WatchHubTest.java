@@ -695,17 +695,17 @@ class WatchHubTest {
 
     @Test
     void aConnectionHasSoManyWatchesAtMost() {
-        for (int i = 0; i < WatchHub.WATCHES_MAX; i++) {
+        for (int i = 0; i < WatchStarts.WATCHES_MAX; i++) {
             client.start(i);
             node.settle();
         }
-        client.start(WatchHub.WATCHES_MAX);
+        client.start(WatchStarts.WATCHES_MAX);
         node.settle();
-        assertThat(client.endCode(WatchHub.WATCHES_MAX)).isEqualTo(ErrorCode.RESOURCE_EXHAUSTED);
+        assertThat(client.endCode(WatchStarts.WATCHES_MAX)).isEqualTo(ErrorCode.RESOURCE_EXHAUSTED);
         client.stop(0);
-        client.start(WatchHub.WATCHES_MAX + 1);
+        client.start(WatchStarts.WATCHES_MAX + 1);
         node.settle();
-        assertThat(client.isEnded(WatchHub.WATCHES_MAX + 1)).isFalse();
+        assertThat(client.isEnded(WatchStarts.WATCHES_MAX + 1)).isFalse();
     }
 
     @Test

@@ -1,0 +1,107 @@
+package io.whatnot.core.engine.watch;
+
+import io.whatnot.core.engine.Counters;
+import io.whatnot.core.engine.Counters.Counter;
+import io.whatnot.core.engine.Greeting;
+import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.wire.FrameListener;
+import io.whatnot.core.wire.FrameStream;
+import io.whatnot.core.wire.StreamFailure;
+import java.util.ArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The protocol of a watch stream: takes a client's frames, and runs their calls on the hub's thread. */
+final class WatchCalls {
+    /** The maximum number of unprocessed frames per connection. */
+    private static final int FRAMES_WAITING_MAX = 10_000;
+
+    private final String clusterName;
+    private final OpenWatches watches;
+    private final WatchStarts starts;
+    private final WatchCatchUp catchingUp;
+    private final Executor executor;
+    private final Counters counters;
+
+    WatchCalls(
+            String clusterName,
+            OpenWatches watches,
+            WatchStarts starts,
+            WatchCatchUp catchingUp,
+            Executor executor,
+            Counters counters) {
+        this.clusterName = clusterName;
+        this.watches = watches;
+        this.starts = starts;
+        this.catchingUp = catchingUp;
+        this.executor = executor;
+        this.counters = counters;
+    }
+
+    /** Returns the listener for the frames of a new connection. */
+    FrameListener<V1.WatchFrame> listener(WatchConnection connection, FrameStream<V1.WatchReply> stream) {
+        return new FrameListener<>() {
+            private final AtomicInteger framesWaiting = new AtomicInteger();
+            private boolean greeted;
+
+            @Override
+            public void frame(V1.WatchFrame frame) {
+                if (framesWaiting.incrementAndGet() > FRAMES_WAITING_MAX) {
+                    connection.cutOff(new StreamFailure(
+                            StreamFailure.Kind.PROTOCOL,
+                            "more than " + FRAMES_WAITING_MAX + " frames are waiting to be processed"));
+                    return;
+                }
+                greeted = greeted || Greeting.accept(frame.hasHello(), frame.getHello(), clusterName, stream, counters);
+                if (!greeted) {
+                    return;
+                }
+                executor.execute(() -> {
+                    framesWaiting.decrementAndGet();
+                    frame.getCallsList().forEach(call -> call(connection, call));
+                });
+            }
+
+            @Override
+            public void ready() {
+                connection.ready();
+            }
+
+            @Override
+            public void closed(StreamFailure why) {
+                connection.closed();
+                executor.execute(() -> {
+                    watches.connections.remove(connection);
+                    new ArrayList<>(connection.watches.values()).forEach(watches::forget);
+                });
+            }
+        };
+    }
+
+    private void call(WatchConnection connection, V1.WatchCall call) {
+        if (connection.leavesAnswersUnread()) {
+            connection.cutOff(new StreamFailure(
+                    StreamFailure.Kind.TOO_SLOW, "the client starts watches and does not read the answers"));
+        }
+        if (connection.isCutOff() || !watches.connections.contains(connection)) {
+            return;
+        }
+        switch (call.getKindCase()) {
+            case START -> starts.start(connection, call.getWatch(), call.getStart());
+            case CREDIT -> {
+                Watch watch = connection.watches.get(call.getWatch());
+                if (watch != null) {
+                    watch.addCredit(call.getCredit());
+                    catchingUp.serveLater(connection);
+                }
+            }
+            case STOP -> {
+                Watch watch = connection.watches.get(call.getWatch());
+                if (watch != null) {
+                    watches.forget(watch);
+                }
+            }
+            case KIND_NOT_SET -> counters.count(Counter.MALFORMED_CALLS);
+        }
+    }
+}
