@@ -56,7 +56,7 @@ final class ValidationTest {
 
     @Test
     void aValueThatIsTooLargeIsRefusedWithItsSize() {
-        assertRefused(() -> ns.put("/x", Value.of(new byte[(1 << 20) + 1], "")), "1048577 bytes");
+        assertRefused(() -> ns.put("/x", Value.of(new byte[Value.BYTES_MAX + 1], "")), "1572865 bytes");
     }
 
     @Test

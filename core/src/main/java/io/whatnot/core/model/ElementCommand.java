@@ -13,7 +13,7 @@ import java.util.Objects;
 public sealed interface ElementCommand extends Command {
     /** The longest ttl of an element: ten years, in milliseconds. */
     long TTL_MILLIS_MAX = 10L * 365 * 24 * 3600 * 1000;
-    /** The largest value that any setting allows, in bytes. */
+    /** The largest value that any setting allows, in bytes. Nodes below level 12 can't read a larger one. */
     int VALUE_BYTES_MAX = 1 << 20;
 
     /** The namespace of the element. */
@@ -58,6 +58,11 @@ public sealed interface ElementCommand extends Command {
             path.resolve(LONGEST_NAME); // throws if the child's path would be too deep or too long
         }
 
+        @Override
+        public int minLevel() {
+            return value.size() > VALUE_BYTES_MAX ? FeatureLevel.TWELFTH : FeatureLevel.FIRST;
+        }
+
         /** The path of a child that was registered at a revision. */
         public AbsolutePath child(Revision revision, int index) {
             String digits = revision.toString();
@@ -97,6 +102,9 @@ public sealed interface ElementCommand extends Command {
 
         @Override
         public int minLevel() {
+            if (value.size() > VALUE_BYTES_MAX) {
+                return FeatureLevel.TWELFTH;
+            }
             return condition.ifPresent() ? FeatureLevel.IF_PRESENT : FeatureLevel.FIRST;
         }
     }

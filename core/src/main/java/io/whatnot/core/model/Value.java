@@ -13,6 +13,8 @@ public final class Value {
     public static final Value NONE = new Value(new byte[0], "");
     /** The longest content type, in characters. */
     public static final int CONTENT_TYPE_MAX = 255;
+    /** The largest value, in bytes: 1.5 MiB. Only a key namespace stores more than 1 MiB. */
+    public static final int BYTES_MAX = 3 << 19;
 
     private final byte[] bytes;
     private final String contentType;
@@ -24,14 +26,14 @@ public final class Value {
 
     /** A value of these bytes, which are copied.
      *
-     * @throws IllegalArgumentException if there are more than 1 MiB, or the content type is malformed */
+     * @throws IllegalArgumentException if there are more than 1.5 MiB, or the content type is malformed */
     public static Value of(byte[] bytes, String contentType) {
         return of(ByteBuffer.wrap(Objects.requireNonNull(bytes, "bytes must not be null")), contentType);
     }
 
     /** A value of the bytes that remain in a buffer, which are copied; the buffer stays as it is.
      *
-     * @throws IllegalArgumentException if there are more than 1 MiB, or the content type is malformed */
+     * @throws IllegalArgumentException if there are more than 1.5 MiB, or the content type is malformed */
     public static Value of(ByteBuffer bytes, String contentType) {
         Objects.requireNonNull(contentType, "contentType must not be null; it may be empty");
         int size = Objects.requireNonNull(bytes, "bytes must not be null").remaining();
@@ -39,9 +41,9 @@ public final class Value {
             return NONE;
         }
         Rules.text("content type", contentType, CONTENT_TYPE_MAX);
-        if (size > ElementCommand.VALUE_BYTES_MAX) {
+        if (size > BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "value has " + size + " bytes, but may never have more than " + ElementCommand.VALUE_BYTES_MAX);
+                    "value has " + size + " bytes, but may never have more than " + BYTES_MAX);
         }
         byte[] copy = new byte[size];
         bytes.get(bytes.position(), copy);

@@ -48,12 +48,25 @@ class ValueTest {
     }
 
     @Test
-    void aValueHasAtMostAMebibyte() {
-        assertThat(Value.of(new byte[1 << 20], "").size()).isEqualTo(1_048_576);
+    void aValueHasAtMostOneAndAHalfMebibytes() {
+        assertThat(Value.of(new byte[3 << 19], "").size()).isEqualTo(1_572_864);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Value.of(new byte[(1 << 20) + 1], ""))
-                .withMessageContaining("1048577 bytes")
-                .withMessageContaining("1048576");
+                .isThrownBy(() -> Value.of(new byte[(3 << 19) + 1], ""))
+                .withMessageContaining("1572865 bytes")
+                .withMessageContaining("1572864");
+    }
+
+    @Test
+    void aValueThatOlderNodesCannotReadNeedsLevel12() {
+        for (int more = 0; more <= 1; more++) {
+            Value value = Value.of(new byte[(1 << 20) + more], "");
+            int level = more == 0 ? FeatureLevel.FIRST : FeatureLevel.TWELFTH;
+            AbsolutePath path = AbsolutePath.ROOT;
+            assertThat(new ElementCommand.Put("n", path, value, 0, false, ElementCommand.Condition.NONE, 0).minLevel())
+                    .isEqualTo(level);
+            assertThat(new ElementCommand.RegisterUnique("n", path, value, 0).minLevel())
+                    .isEqualTo(level);
+        }
     }
 
     @Test
