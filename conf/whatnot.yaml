@@ -60,6 +60,10 @@ listen:
   # Default: empty, no HTTP port      Variable: WHATNOT_LISTEN_HTTP      Flag: --listen.http=
   http: ""
 
+  # For etcd's clients, by gRPC and JSON, with TLS if tls is set: host:port, usually with the port 2379. See docs/etcd.md.
+  # Default: empty, no such port      Variable: WHATNOT_LISTEN_ETCD      Flag: --listen.etcd=
+  etcd: ""
+
 # Allows the node to accept connections from other machines without TLS and access control: true or false. Everybody who can reach the
 # node then has full access. Set it to true only if your network is closed to strangers.
 # Default: false      Variable: WHATNOT_INSECURE      Flag: --insecure=
@@ -116,9 +120,21 @@ access:
   # Default: empty      Variable: WHATNOT_ACCESS_AUDIT_LOG      Flag: --access.auditLog=
   auditLog: ""
 
+# These settings matter only if listen.etcd is set.
+etcd:
+  # Where etcd's clients reach this node: host:port. The list of members shows it, and some clients move there. By default it is
+  # listen.etcd. If that stands for all addresses, the host is that of this node's client endpoint under nodes.
+  # Default: empty      Variable: WHATNOT_ETCD_ENDPOINT      Flag: --etcd.endpoint=
+  endpoint: ""
+
+  # The namespace for the keys of etcd's clients. The node creates it. The setting must be the same on all nodes.
+  # 1 to 64 characters of a-z 0-9 . _ - beginning with a letter or digit.
+  # Default: etcd      Variable: WHATNOT_ETCD_NAMESPACE      Flag: --etcd.namespace=
+  namespace: etcd
+
 # The maximum number of client connections. The node refuses further ones. Each connection uses a file descriptor and about 10 KiB. The
 # process needs 150 descriptors more than this number, plus 24 for each core (ulimit -n).
-# Other nodes can open up to 1000 connections in addition.
+# Other nodes can open up to 1000 connections in addition, and etcd's clients as many as this number.
 # From 10 to 1000000.
 # Default: 10000      Variable: WHATNOT_CONNECTIONS_MAX      Flag: --connectionsMax=
 connectionsMax: 10000

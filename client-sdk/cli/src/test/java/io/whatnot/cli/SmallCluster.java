@@ -50,7 +50,8 @@ final class SmallCluster implements AutoCloseable {
                             0,
                             null,
                             false,
-                            false),
+                            false,
+                            null),
                     why -> {}));
         }
     }

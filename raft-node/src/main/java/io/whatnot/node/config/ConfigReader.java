@@ -244,8 +244,19 @@ public final class ConfigReader {
         NodeConfig.Tls tls = security.tls();
         ClusterSecret secret = secretText == null ? null : security.secret(secretText, cluster, tls != null);
         NodeConfig.Access access = security.access(tls != null, secretText != null);
+        Raw listenEtcd = endpoint(Setting.LISTEN_ETCD, "", node);
+        NodeConfig.Etcd etcd = new EtcdSettings(values, problems)
+                .read(
+                        listenEtcd,
+                        List.of(client.text(), raft.text(), http.text()),
+                        self == null ? "" : self.client(),
+                        tls != null);
+        if (etcd != null && secretText != null) {
+            problems.add(listenEtcd.origin() + ": listen.etcd is set, but etcd's clients can't use the secret ("
+                    + ClusterSecret.VARIABLE + "). Use tls.certificate instead of the secret, or remove listen.etcd");
+        }
         if (secretText == null && (tls == null || access == null)) {
-            checkLoopback(client, raft, http);
+            checkLoopback(client, raft, http, listenEtcd);
         }
         OptionalLong connectionsMax = values.number(Setting.CONNECTIONS_MAX);
         boolean queueLog = values.truth(Setting.QUEUE_LOG);
@@ -316,7 +327,8 @@ public final class ConfigReader {
                 autopilotDead.orElseThrow() == 0 && gossip != null ? DEAD_MILLIS : autopilotDead.orElseThrow(),
                 gossip,
                 fresh,
-                join);
+                join,
+                etcd);
     }
 
     private NodeConfig.@Nullable Gossip gossip(List<Member> nodes) {

@@ -59,6 +59,10 @@ public final class InstanceSettings {
                     "setting raft.log is \"" + settings.get(Setting.LOG.key())
                             + "\", but an elastic instance keeps its log in memory; remove it, or use withRaft for nodes with disks");
         }
+        if (!settings.getOrDefault(Setting.LISTEN_ETCD.key(), "").isBlank()) {
+            problems.add("setting listen.etcd is not for an elastic cluster, whose members come and go, and whose"
+                    + " revisions are too large for some of etcd's clients; remove it, or use withRaft");
+        }
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);
         }

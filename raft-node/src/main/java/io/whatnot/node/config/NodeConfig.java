@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param gossip how the node discovers other nodes; null if {@code nodes} lists them
  * @param fresh whether the node discards the data in its folder
  * @param join whether the node joins an existing cluster as a new node
+ * @param etcd the port for etcd's clients; null if it is off
  */
 public record NodeConfig(
         String cluster,
@@ -55,7 +56,8 @@ public record NodeConfig(
         long autopilotDeadMillis,
         @Nullable Gossip gossip,
         boolean fresh,
-        boolean join) {
+        boolean join,
+        @Nullable Etcd etcd) {
     /** Copies the list. */
     public NodeConfig {
         nodes = List.copyOf(nodes);
@@ -90,6 +92,15 @@ public record NodeConfig(
             seeds = List.copyOf(seeds);
         }
     }
+
+    /**
+     * The port for etcd's clients.
+     *
+     * @param listen where the node listens, {@code host:port}
+     * @param url where clients reach it, such as {@code https://n1.example:2379}
+     * @param namespace the key namespace that it serves
+     */
+    public record Etcd(String listen, String url, String namespace) {}
 
     /**
      * The PEM files for TLS.

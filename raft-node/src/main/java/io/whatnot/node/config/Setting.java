@@ -30,6 +30,8 @@ enum Setting {
             "listen.http",
             "",
             "The address for health checks, metrics and the console, host:port. Default: no HTTP port."),
+    LISTEN_ETCD(
+            "listen.etcd", "", "The address for etcd's clients, by gRPC and JSON, host:port. Default: no such port."),
     NODES(
             "nodes",
             null,
@@ -68,6 +70,12 @@ enum Setting {
             "access.auditLog",
             "",
             "The file for the audit log, in JSON lines. FILE.0 is the newest of ten files of up to 64 MiB."),
+    ETCD_ENDPOINT(
+            "etcd.endpoint",
+            "",
+            "Where etcd's clients reach this node, host:port. Default: listen.etcd; if that stands for all"
+                    + " addresses, with the host of the client endpoint under nodes."),
+    ETCD_NAMESPACE("etcd.namespace", "etcd", "The namespace for the keys of etcd's clients. The same on all nodes."),
     CONNECTIONS_MAX(
             "connectionsMax",
             "10000",

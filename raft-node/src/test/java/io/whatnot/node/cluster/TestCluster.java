@@ -50,6 +50,8 @@ final class TestCluster implements AutoCloseable {
     /** Where each node serves HTTP, or null. */
     private List<@Nullable String> http;
 
+    private @Nullable List<String> etcd;
+
     private NodeConfig.@Nullable Access access;
     /** Why each node could not go on. */
     private final List<Queue<String>> fatal = new ArrayList<>();
@@ -174,7 +176,12 @@ final class TestCluster implements AutoCloseable {
                 autopilotDeadMillis,
                 null,
                 fresh,
-                join);
+                join,
+                etcd == null ? null : etcdOf(etcd.get(node)));
+    }
+
+    private NodeConfig.Etcd etcdOf(String address) {
+        return new NodeConfig.Etcd(address, (tls == null ? "http://" : "https://") + address, "etcd");
     }
 
     /** Of a founder the founders; of one that joins the first of them, and itself. */
@@ -219,6 +226,11 @@ final class TestCluster implements AutoCloseable {
     /** Has nodes that are started from now on serve HTTP at these addresses. */
     void http(List<String> addresses) {
         http = List.copyOf(addresses);
+    }
+
+    /** Where nodes that are started from now on listen for etcd's clients. */
+    void etcd(List<String> addresses) {
+        etcd = List.copyOf(addresses);
     }
 
     /** The election timeout of nodes that are started from now on. A leader sends ten heartbeats in that time. */

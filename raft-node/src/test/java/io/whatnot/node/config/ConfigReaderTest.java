@@ -101,7 +101,8 @@ final class ConfigReaderTest {
                         0,
                         null,
                         false,
-                        false));
+                        false,
+                        null));
     }
 
     @Test
