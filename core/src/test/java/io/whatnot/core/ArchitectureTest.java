@@ -58,7 +58,7 @@ class ArchitectureTest {
     /** The packages of protocol that protoc writes. */
     private static final String[] GENERATED = {"io.whatnot.core.protocol.v1..", "io.whatnot.core.protocol.log.."};
 
-    private static final List<String> CONCERNS = List.of("tree", "lock", "session", "access");
+    private static final List<String> CONCERNS = List.of("tree", "lock", "session", "access", "keys");
 
     private static final JavaClasses CORE = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -141,7 +141,7 @@ class ArchitectureTest {
         assertThat(CORE.getPackage("io.whatnot.core.state").getSubpackages().stream()
                         .map(JavaPackage::getRelativeName))
                 .as("a new concern is to be held by the rules above too")
-                .containsExactlyInAnyOrder("tree", "lock", "session", "access", "map");
+                .containsExactlyInAnyOrder("tree", "lock", "session", "access", "keys", "map");
     }
 
     @Test

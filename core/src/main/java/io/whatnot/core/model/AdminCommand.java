@@ -63,9 +63,10 @@ public sealed interface AdminCommand extends Command {
 
         @Override
         public int minLevel() {
-            boolean isOfRates =
-                    settings.stream().anyMatch(setting -> FeatureLevel.RATE_SETTINGS.contains(setting.name()));
-            return isOfRates ? FeatureLevel.RATE_LIMITS : FeatureLevel.FIRST;
+            return settings.stream()
+                    .mapToInt(setting -> FeatureLevel.ofSetting(setting.name()))
+                    .max()
+                    .orElseThrow();
         }
     }
 

@@ -54,7 +54,7 @@ public final class FeatureLevel {
      * The level of all changes since the latest release. The text of a refusal is no part of the state: images and
      * limits leave it out. The state has the cluster's id: {@link ClusterCommand.Identify}.
      * Only sessions decide how long a recovery takes: {@link ClusterCommand.SettleTtl}, {@link AdminCommand.EndRecovery}.
-     * An epoch can name its first revision: {@link ClusterCommand.Epoch}.
+     * An epoch can name its first revision: {@link ClusterCommand.Epoch}. Key namespaces: {@link KeyCommand}.
      */
     public static final int TWELFTH = 12;
 
@@ -72,6 +72,14 @@ public final class FeatureLevel {
             "sessionInFlightMax");
 
     private FeatureLevel() {}
+
+    /** The level that adds the cluster setting of this name; the first level for an unknown name. */
+    public static int ofSetting(String name) {
+        if (name.equals("keyHistoryBytesMax")) {
+            return TWELFTH;
+        }
+        return RATE_SETTINGS.contains(name) ? RATE_LIMITS : FIRST;
+    }
 
     /**
      * The level that a command in the log needs: {@link Command#minLevel()}, except for changes of settings. Settings

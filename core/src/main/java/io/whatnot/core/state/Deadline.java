@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param atMillis when, in cluster time
  * @param kind what expires
  * @param session the session of a SESSION, LEASE or WAIT deadline; otherwise 0
- * @param sequence the sequence of the lease or waiting request; otherwise 0
- * @param namespace the namespace of the element or sweep; otherwise empty
+ * @param sequence the sequence of the lease or waiting request, or the id of the key lease; otherwise 0
+ * @param namespace the namespace of the element, sweep or key lease; otherwise empty
  * @param path the path of the element or sweep; otherwise null
  */
 record Deadline(
@@ -31,7 +31,8 @@ record Deadline(
         ELEMENT,
         RECOVERY,
         WAIT,
-        SWEEP
+        SWEEP,
+        KEY_LEASE
     }
 
     static Deadline ofSession(long atMillis, long session) {
@@ -56,6 +57,15 @@ record Deadline(
 
     static Deadline ofSweep(long atMillis, String namespace, AbsolutePath path) {
         return new Deadline(atMillis, Kind.SWEEP, 0, 0, namespace, path);
+    }
+
+    static Deadline ofKeyLease(long atMillis, String namespace, long lease) {
+        return new Deadline(atMillis, Kind.KEY_LEASE, 0, lease, namespace, null);
+    }
+
+    /** Whether firing takes a revision in any case. A sweep and a key lease take one only if they delete something. */
+    boolean takesRevision() {
+        return kind != Kind.SWEEP && kind != Kind.KEY_LEASE;
     }
 
     @Override

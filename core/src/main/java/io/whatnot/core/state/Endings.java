@@ -94,6 +94,7 @@ final class Endings {
         }
         Registrations.deleteAll(step, namespace, AbsolutePath.ROOT, cause, actor);
         PoolRules.forgetAll(state, namespace);
+        KeyNamespaces.drop(state, namespace);
         state.elements.dropNamespace(namespace);
         state.locks.cutDeadlocksIn(namespace, true); // the default, for a new namespace with this name
         step.dropped(namespace);

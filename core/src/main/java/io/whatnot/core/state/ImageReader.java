@@ -131,6 +131,7 @@ public final class ImageReader {
                         AccessCodec.decode(record.getUser().getInfo()),
                         record.getUser().getSince());
             case ELEMENT -> element(record.getElement());
+            case KEY_SPACE, KEY_LEASE, KEY, KEY_CHANGE -> ImageKeys.read(state, namespace, record);
             case SESSION -> session(record.getSession());
             case LEASE -> lease(record.getLease());
             case WAITING -> waiting(record.getWaiting());
@@ -183,6 +184,7 @@ public final class ImageReader {
         state.epoch = header.getEpoch();
         state.longestTtlMillis = header.getLongestTtl();
         state.sharedTtlMillis = header.getSharedTtl();
+        state.keys = state.keys.withLeasesNamed(header.getKeyLeasesNamed());
         state.recoveringUntilMillis = header.getRecoveringUntil();
         if (state.isRecovering()) {
             state.addDeadline(Deadline.ofRecovery(state.recoveringUntilMillis));
@@ -201,7 +203,10 @@ public final class ImageReader {
                 settings.getEventBytesMax(),
                 settings.getStateBytesMax(),
                 settings.getNamespacesByUse(),
-                rates(settings.getRates()));
+                rates(settings.getRates()),
+                settings.getKeyHistoryBytesMax() == 0
+                        ? Settings.KEY_HISTORY_BYTES_DEFAULT
+                        : settings.getKeyHistoryBytesMax());
     }
 
     private static Rates rates(V1Log.Rates rates) {

@@ -10,6 +10,7 @@ import io.whatnot.core.protocol.CommonCodec;
 import io.whatnot.core.protocol.ResultCodec;
 import io.whatnot.core.protocol.log.V1Log;
 import io.whatnot.core.state.access.Access;
+import io.whatnot.core.state.keys.KeySpace;
 import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.lock.Owner;
 import io.whatnot.core.state.lock.Pools;
@@ -67,6 +68,7 @@ public final class ImageWriter {
                         .setEpoch(state.epoch)
                         .setRecoveringUntil(state.recoveringUntilMillis)
                         .setLongestTtl(state.longestTtlMillis)
+                        .setKeyLeasesNamed(state.keys.leasesNamed())
                         .setSharedTtl(state.sharedTtlMillis)));
         if (state.access.isOn()) {
             writeAccess(state.access);
@@ -150,6 +152,10 @@ public final class ImageWriter {
         Iterator<Elements.Placed> below = elements.below(namespace, AbsolutePath.ROOT, true, AbsolutePath.ROOT);
         while (below.hasNext()) {
             write(element(elements, namespace, below.next()));
+        }
+        KeySpace keys = state.keys.space(namespace);
+        if (keys != null) {
+            ImageKeys.write(keys, this::write);
         }
     }
 
@@ -277,6 +283,9 @@ public final class ImageWriter {
                 .setNamespacesByUse(settings.namespacesByUse());
         if (!settings.rates().equals(Rates.NONE)) { // older versions don't know rate limits
             message.setRates(rates(settings.rates()));
+        }
+        if (settings.keyHistoryBytesMax() != Settings.KEY_HISTORY_BYTES_DEFAULT) { // possible only from level 12 on
+            message.setKeyHistoryBytesMax(settings.keyHistoryBytesMax());
         }
         return message.build();
     }

@@ -10,6 +10,7 @@ import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.KeyCommand;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.NamespaceCommand;
@@ -118,6 +119,7 @@ public final class NamespaceStateMachine {
                 senders.add(new Applied.Sender(actor, application.draft.revision));
             }
         }
+        KeyNamespaces.boundHistories(application.draft);
         State next = application.draft.publish();
         state = next;
         Step.Output output = application.output;
@@ -180,7 +182,7 @@ public final class NamespaceStateMachine {
                 try {
                     draft.removeDeadline(deadline);
                     Step step = new Step(draft, output);
-                    if (deadline.kind() != Deadline.Kind.SWEEP) { // a sweep takes a revision only if it prunes
+                    if (deadline.takesRevision()) {
                         step.revision();
                     }
                     fire(step, deadline);
@@ -258,6 +260,7 @@ public final class NamespaceStateMachine {
             case ELEMENT ->
                 Registrations.end(step, deadline.namespace(), Objects.requireNonNull(deadline.path()), Cause.EXPIRED);
             case RECOVERY -> RecoveryCommands.end(step);
+            case KEY_LEASE -> KeyLeases.end(step, deadline.namespace(), deadline.sequence());
             case SWEEP -> Pruning.sweep(step, deadline.namespace(), Objects.requireNonNull(deadline.path()));
         }
     }
@@ -329,6 +332,9 @@ public final class NamespaceStateMachine {
             if (denied != null) {
                 return denied;
             }
+        }
+        if (command instanceof KeyCommand key) {
+            return KeyCommands.execute(step, request, key);
         }
         if (command instanceof LeaseCommand lease) {
             return LeaseCommands.execute(step, request, lease);

@@ -199,6 +199,11 @@ public final class Queries {
                         .orElse(0));
             case STATE_BYTES_MAX -> OptionalLong.of(state.bytes());
             case SESSIONS_MAX -> OptionalLong.of(state.sessions.count());
+            case KEY_HISTORY_BYTES_MAX ->
+                OptionalLong.of(state.keys.spaces().stream()
+                        .mapToLong(space -> space.history().bytes())
+                        .max()
+                        .orElse(0));
             case VALUE_BYTES_MAX,
                     OWNED_MAX,
                     WAITERS_MAX,

@@ -100,6 +100,7 @@ final class RecoveryCommands {
         doubtUsers(state);
         state.epoch = epoch;
         state.revision = first;
+        KeyNamespaces.beginEpoch(state);
         state.noteTtl(command.longestTtlMillis());
         state.sharedTtlMillis = 0; // this state may be old, and the disks may have less by now
         state.reclaimed = OrderedMap.empty();

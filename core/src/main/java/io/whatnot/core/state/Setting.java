@@ -28,7 +28,8 @@ public enum Setting {
     SESSION_BURST("sessionBurst", 0, 1_000_000),
     PATH_RATE("pathRate", 0, 1_000_000),
     PATH_BURST("pathBurst", 0, 1_000_000),
-    SESSION_IN_FLIGHT_MAX("sessionInFlightMax", 0, 1_000_000);
+    SESSION_IN_FLIGHT_MAX("sessionInFlightMax", 0, 1_000_000),
+    KEY_HISTORY_BYTES_MAX("keyHistoryBytesMax", 1 << 10, 1L << 40);
 
     private final String text;
     private final long min;
@@ -51,12 +52,8 @@ public enum Setting {
     /** The settings that exist at the given feature level. */
     static List<Setting> at(int level) {
         return Arrays.stream(values())
-                .filter(setting -> level >= FeatureLevel.RATE_LIMITS || !setting.isOfRates())
+                .filter(setting -> level >= FeatureLevel.ofSetting(setting.text))
                 .toList();
-    }
-
-    private boolean isOfRates() {
-        return FeatureLevel.RATE_SETTINGS.contains(text);
     }
 
     /** The name that users see. */
@@ -96,6 +93,7 @@ public enum Setting {
             case PATH_RATE -> settings.rates().pathRate();
             case PATH_BURST -> settings.rates().pathBurst();
             case SESSION_IN_FLIGHT_MAX -> settings.rates().sessionInFlightMax();
+            case KEY_HISTORY_BYTES_MAX -> settings.keyHistoryBytesMax();
         };
     }
 }

@@ -19,6 +19,7 @@ import java.util.Map;
  * @param stateBytesMax the estimated size in bytes at which the state refuses to grow
  * @param namespacesByUse whether a namespace is created on first use
  * @param rates the rate limits for lease requests
+ * @param keyHistoryBytesMax estimated bytes of the history of a key namespace
  */
 public record Settings(
         int namespacesMax,
@@ -33,12 +34,15 @@ public record Settings(
         long eventBytesMax,
         long stateBytesMax,
         boolean namespacesByUse,
-        Rates rates) {
+        Rates rates,
+        long keyHistoryBytesMax) {
+    static final long KEY_HISTORY_BYTES_DEFAULT = 32L << 20;
+
     /** The settings of a new cluster. */
     public static final Settings DEFAULT = new Settings(
             1_000, 1_000_000, 64 << 10, 100_000, 10_000, 10_000, 10_000, 4L << 20, 10_000, 8L << 20, 1L << 30, true);
 
-    /** Creates settings without rate limits. */
+    /** Creates settings without rate limits, and with the default history of keys. */
     public Settings(
             int namespacesMax,
             int elementsMax,
@@ -65,7 +69,8 @@ public record Settings(
                 eventBytesMax,
                 stateBytesMax,
                 namespacesByUse,
-                Rates.NONE);
+                Rates.NONE,
+                KEY_HISTORY_BYTES_DEFAULT);
     }
 
     /** Returns a copy with the given values, which must be within their ranges. */
@@ -90,7 +95,8 @@ public record Settings(
                         (int) value(Setting.SESSION_BURST, values),
                         (int) value(Setting.PATH_RATE, values),
                         (int) value(Setting.PATH_BURST, values),
-                        (int) value(Setting.SESSION_IN_FLIGHT_MAX, values)));
+                        (int) value(Setting.SESSION_IN_FLIGHT_MAX, values)),
+                value(Setting.KEY_HISTORY_BYTES_MAX, values));
     }
 
     private long value(Setting setting, Map<Setting, Long> values) {

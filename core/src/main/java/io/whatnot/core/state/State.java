@@ -11,6 +11,8 @@ import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.state.access.Access;
+import io.whatnot.core.state.keys.KeySpace;
+import io.whatnot.core.state.keys.Keys;
 import io.whatnot.core.state.lock.Locks;
 import io.whatnot.core.state.map.Edit;
 import io.whatnot.core.state.map.OrderedMap;
@@ -18,6 +20,7 @@ import io.whatnot.core.state.session.Sessions;
 import io.whatnot.core.state.tree.Elements;
 import io.whatnot.core.state.tree.Policies;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +41,7 @@ public final class State {
     Locks locks;
     Sessions sessions;
     Access access;
+    Keys keys = Keys.NONE;
     OrderedMap<Deadline, Boolean> deadlines;
     /** Deadlines that have passed but threw when they fired. */
     OrderedMap<Deadline, Boolean> broken;
@@ -103,6 +107,7 @@ public final class State {
         locks = new Locks(from.locks, edit);
         sessions = new Sessions(from.sessions, edit);
         access = new Access(from.access, edit);
+        keys = from.keys;
         deadlines = from.deadlines;
         broken = from.broken;
         settings = from.settings;
@@ -225,6 +230,11 @@ public final class State {
         return elements;
     }
 
+    /** The key namespaces. Each is also among the {@link #elements}, with only its root. */
+    public Keys keys() {
+        return keys;
+    }
+
     /** The policies by which elements are pruned. */
     public Policies policies() {
         return policies;
@@ -289,19 +299,24 @@ public final class State {
                 + sessions.bytes()
                 + locks.bytes()
                 + access.bytes()
+                + keys.bytes()
                 + reclaimed.size() * RECLAIMED_BYTES;
+    }
+
+    /** Whether the state has reached its size limit. The histories of keys don't count here, because they give way. */
+    public boolean isFull() {
+        return bytes() - keys.historyBytes() >= settings.stateBytesMax();
     }
 
     /** Refuses growth once the state has reached its size limit; null while there is room. */
     @Nullable
     Refused refuseGrowth() {
-        long bytes = bytes();
-        if (bytes < settings.stateBytesMax()) {
+        if (!isFull()) {
             return null;
         }
         return new Refused(
                 ErrorCode.RESOURCE_EXHAUSTED,
-                "the state uses " + bytes + " bytes, and the limit is " + settings.stateBytesMax()
+                "the state uses " + bytes() + " bytes, and the limit is " + settings.stateBytesMax()
                         + " (setting stateBytesMax): delete elements, end sessions, or raise the setting");
     }
 
@@ -347,6 +362,21 @@ public final class State {
         for (Target target : targets) {
             noteActivity(namespace, target.path(), target.scope() == Scope.PREFIX);
         }
+    }
+
+    /** Adds an empty key namespace, whose history begins at {@code oldestRevision}. */
+    void addKeys(String namespace, long oldestRevision, long compactedRevision) {
+        keys = keys.with(new KeySpace(namespace, edit, oldestRevision, compactedRevision));
+    }
+
+    /** Returns a key namespace that exists, ready to be changed. An instance that was read earlier may be outdated then. */
+    KeySpace editKeys(String namespace) {
+        KeySpace space = Objects.requireNonNull(keys.space(namespace));
+        KeySpace owned = space.ownedBy(edit);
+        if (owned != space) {
+            keys = keys.with(owned);
+        }
+        return owned;
     }
 
     void addDeadline(Deadline deadline) {

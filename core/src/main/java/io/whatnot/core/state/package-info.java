@@ -3,8 +3,8 @@
  * io.whatnot.core.state.NamespaceStateMachine} applies entries; on every
  * node and in every run the same log gives the same state, answers and events.
  *
- * <p>Each concern has its own package: {@code tree} (elements), {@code lock}, {@code session} and {@code access}. Each owns its data
- * and does not depend on the others. This package combines them, in layers without cycles:
+ * <p>Each concern has its own package: {@code tree} (elements), {@code lock}, {@code session}, {@code access} and
+ * {@code keys}. Each owns its data and does not depend on the others. This package combines them, in layers without cycles:
  *
  * <ul>
  *   <li>{@code State} is the whole state, and {@code Step} executes one command or deadline on it;

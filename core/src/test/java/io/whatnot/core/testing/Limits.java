@@ -54,7 +54,8 @@ public record Limits(
             Map.entry("sessionBurst", List.of(0L, 1_000_000L)),
             Map.entry("pathRate", List.of(0L, 1_000_000L)),
             Map.entry("pathBurst", List.of(0L, 1_000_000L)),
-            Map.entry("sessionInFlightMax", List.of(0L, 1_000_000L)));
+            Map.entry("sessionInFlightMax", List.of(0L, 1_000_000L)),
+            Map.entry("keyHistoryBytesMax", List.of(1L << 10, 1L << 40)));
 
     /** Those that there are from feature level 6 on. The model keeps what they are set to; the leader goes by them. */
     static final Set<String> OF_RATES = Set.of(

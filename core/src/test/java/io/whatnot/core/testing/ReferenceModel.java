@@ -83,6 +83,7 @@ public final class ReferenceModel {
         settings.put("eventBytesMax", limits.eventBytesMax());
         settings.put("namespacesByUse", limits.namespacesByUse() ? 1L : 0L);
         Limits.OF_RATES.forEach(name -> settings.put(name, 0L));
+        settings.put("keyHistoryBytesMax", 32L << 20);
     }
 
     /** What becomes of the next entry of the log. */
@@ -351,7 +352,7 @@ public final class ReferenceModel {
     }
 
     boolean isThere(String setting) {
-        return level() >= 6 || !Limits.OF_RATES.contains(setting);
+        return level() >= (setting.equals("keyHistoryBytesMax") ? 12 : Limits.OF_RATES.contains(setting) ? 6 : 1);
     }
 
     private Result changeSettings(AdminCommand.ChangeSettings change) {

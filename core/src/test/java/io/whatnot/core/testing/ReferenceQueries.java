@@ -117,6 +117,7 @@ final class ReferenceQueries {
                         .mapToLong(root -> model.elements.count(root.namespace()))
                         .max()
                         .orElse(0));
+            case "keyHistoryBytesMax" -> OptionalLong.of(0); // keys have a model of their own
             case "sessionsMax" -> OptionalLong.of(model.sessions.all.size());
             default -> OptionalLong.empty();
         };

@@ -425,6 +425,11 @@ public final class Locks {
         return token;
     }
 
+    /** Whether a namespace has a lease or a claim. */
+    public boolean isAnyHeldIn(String namespace) {
+        return byNamespace.containsKey(namespace);
+    }
+
     /** The first lease, by id, that another session than the given one holds in a namespace. O(log n). */
     public Optional<Lease> leaseOfAnother(String namespace, long session) {
         OrderedMap<LeaseId, Boolean> here = byNamespace.get(namespace);

@@ -111,6 +111,15 @@ public final class OrderedMap<K, V> implements Iterable<OrderedMap.Entry<K, V>> 
         return root == null ? null : entry(firstLeaf(root), 0);
     }
 
+    /** The last entry, or null. */
+    public @Nullable Entry<K, V> last() {
+        Node node = root;
+        while (node != null && !node.leaf) {
+            node = node.child(node.count - 1);
+        }
+        return node == null ? null : entry(node, node.count - 1);
+    }
+
     /** The first entry with a greater key, or null. The given key need not be in the map. */
     public @Nullable Entry<K, V> higher(K key) {
         Node node = root;

@@ -54,7 +54,8 @@ class AdmissionTest {
                 usual.eventBytesMax(),
                 usual.stateBytesMax(),
                 true,
-                rates));
+                rates,
+                Settings.DEFAULT.keyHistoryBytesMax()));
     }
 
     private static Rates perIdentity(int rate, int burst) {

@@ -1,0 +1,64 @@
+package io.whatnot.core.state;
+
+import io.whatnot.core.model.Key;
+import io.whatnot.core.model.Revision;
+import io.whatnot.core.state.keys.KeyLease;
+import io.whatnot.core.state.keys.KeySpace;
+import io.whatnot.core.state.map.OrderedMap;
+import java.util.Objects;
+
+/** Begins, prolongs and ends key leases, together with their deadlines. */
+final class KeyLeases {
+    /** The longest that a recovery waits for a key lease. Kubernetes has leases of over an hour, which guard nothing. */
+    private static final long RECOVERY_MILLIS_MAX = 60_000;
+
+    private KeyLeases() {}
+
+    /** How long a recovery must wait for a key lease with this ttl. */
+    static long recoveryMillis(long ttlSeconds) {
+        return Math.min(ttlSeconds * 1_000, RECOVERY_MILLIS_MAX);
+    }
+
+    /** Chooses a positive id that the cluster has never chosen, and that no client has taken. */
+    static long newId(State state, KeySpace space) {
+        long count = state.keys.leasesNamed();
+        long id;
+        do {
+            id = scramble(Revision.startOf(state.epoch) + ++count);
+        } while (space.lease(id) != null);
+        state.keys = state.keys.withLeasesNamed(count);
+        return id;
+    }
+
+    /** A permutation of the positive numbers, so that our ids don't meet the small ones that clients choose. */
+    private static long scramble(long number) {
+        long mixed = (number * 0x9E3779B97F4A7C15L) & Long.MAX_VALUE;
+        mixed ^= mixed >>> 29;
+        return (mixed * 0x9E3779B97F4A7C15L) & Long.MAX_VALUE;
+    }
+
+    /** Begins a key lease, or gives it a new deadline. */
+    static void put(State state, String namespace, long id, long ttlSeconds, long deadlineMillis) {
+        KeySpace space = state.editKeys(namespace);
+        KeyLease before = space.lease(id);
+        if (before != null) {
+            state.removeDeadline(deadlineOf(space, before));
+        }
+        state.addDeadline(deadlineOf(space, space.putLease(id, ttlSeconds, deadlineMillis)));
+    }
+
+    /** Ends a key lease, and deletes its keys in byte order, whatever locks there are. Without keys it takes no revision. */
+    static void end(Step step, String namespace, long id) {
+        KeySpace space = step.state.editKeys(namespace);
+        KeyLease lease = Objects.requireNonNull(space.lease(id));
+        step.state.removeDeadline(deadlineOf(space, lease));
+        space.removeLease(id);
+        for (OrderedMap.Entry<Key, Boolean> key : lease.keys()) {
+            KeyWrites.delete(step, namespace, key.key());
+        }
+    }
+
+    static Deadline deadlineOf(KeySpace space, KeyLease lease) {
+        return Deadline.ofKeyLease(lease.deadlineMillis(), space.name(), lease.id());
+    }
+}
