@@ -6,8 +6,10 @@ import io.whatnot.core.engine.Counters.Counter;
 import io.whatnot.core.engine.Observers.Observer;
 import io.whatnot.core.engine.ingress.Admission;
 import io.whatnot.core.engine.ingress.ControlHub;
+import io.whatnot.core.engine.ingress.DirectCalls;
 import io.whatnot.core.engine.ingress.LeaderLink;
 import io.whatnot.core.engine.ingress.RequestHandler;
+import io.whatnot.core.engine.keys.KeyService;
 import io.whatnot.core.engine.leader.AccessBeginner;
 import io.whatnot.core.engine.leader.ClusterClock;
 import io.whatnot.core.engine.leader.ClusterTicker;
@@ -26,6 +28,8 @@ import io.whatnot.core.engine.watch.Histories;
 import io.whatnot.core.engine.watch.WatchHub;
 import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.Query;
+import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Tracing;
 import io.whatnot.core.model.UnsupportedException;
 import io.whatnot.core.protocol.EntryCodec;
@@ -47,6 +51,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,6 +115,9 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     private final LeaderLink link;
     private final ControlHub controlHub;
     private final WatchHub watchHub;
+    private final DirectCalls directCalls;
+    private final Executor watches;
+    private volatile @Nullable KeyService keys;
     private volatile @Nullable QueueLog queueLog;
     private volatile @Nullable AuditTrail auditTrail;
     private volatile Observers observers = new Observers(counters, ObserverFault.NONE);
@@ -166,6 +174,8 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 () -> auditTrail);
         this.controlHub = new ControlHub(
                 options.clusterName, log::clusterId, machine, handler, reader, catchUp, counters, scheduler, unread);
+        this.directCalls = new DirectCalls(handler, reader, catchUp, counters, scheduler);
+        this.watches = watches;
         this.watchHub = new WatchHub(
                 options.clusterName,
                 log::clusterId,
@@ -213,6 +223,28 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         log.start(this);
         catchUp.start();
         lastKnown.start();
+    }
+
+    /** Sends a request to the log, for code of this node; see {@link DirectCalls}. */
+    public void submit(Request request, Peer peer, Answer.Sink sink) {
+        directCalls.submit(request, peer, 0, sink);
+    }
+
+    /** Answers a query, linearizably or from this node's state, for code of this node. */
+    public void read(Query query, boolean isLinearizable, Peer peer, Answer.Sink sink) {
+        directCalls.read(query, isLinearizable, peer, sink);
+    }
+
+    /** Begins to serve a key namespace, and creates it if necessary. Call at most once, after {@link #start}. */
+    public KeyService keys(String namespace) {
+        if (keys != null) {
+            throw new IllegalStateException("a node serves only one key namespace");
+        }
+        KeyService service = new KeyService(namespace, new KeyNode(), directCalls, scheduler, watches);
+        keys = service;
+        service.leaderIsKnown(!controlHub.leader().getEndpoint().isEmpty());
+        service.start();
+        return service;
     }
 
     /** A client in this process opens a control stream. */
@@ -462,6 +494,11 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         Runnable reads = () -> catchUp.applied(state);
         Runnable deadlines = () -> ticker.applied(RecoveryProgress.nextTickMillis(state));
         observers.tell(Observer.READS, index, applied, reads, reads);
+        KeyService service = keys;
+        if (service != null) {
+            Runnable tell = () -> service.applied(state);
+            observers.tell(Observer.KEYS, index, applied, tell, tell);
+        }
         observers.tell(Observer.DEADLINES, index, applied, deadlines, deadlines);
         observers.tell(Observer.LEADERSHIP, index, applied, activation::applied, activation::applied);
         if (hasCaughtUp()) {
@@ -504,6 +541,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 .setEndpoint(options.endpoint)
                 .setHere(true)
                 .build());
+        withKeys(service -> service.leaderIsKnown(true));
     }
 
     @Override
@@ -519,6 +557,14 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         waits.leaderIsKnown(leader != null);
         controlHub.leaderIs(
                 V1.Leader.newBuilder().setEndpoint(leader == null ? "" : leader).build());
+        withKeys(service -> service.leaderIsKnown(leader != null));
+    }
+
+    private void withKeys(Consumer<KeyService> action) {
+        KeyService service = keys;
+        if (service != null) {
+            action.accept(service);
+        }
     }
 
     @Override
@@ -553,6 +599,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         observers.recover(Observer.WAITS, index, () -> waits.skippedTo(state, !hasCaughtUp()));
         observers.recover(Observer.PUSHES, index, () -> controlHub.restored(state));
         observers.recover(Observer.READS, index, () -> catchUp.applied(state));
+        observers.recover(Observer.KEYS, index, () -> withKeys(service -> service.applied(state)));
         observers.recover(Observer.DEADLINES, index, () -> ticker.applied(RecoveryProgress.nextTickMillis(state)));
         observers.recover(Observer.LEADERSHIP, index, activation::applied);
         observers.recover(Observer.ACCESS, index, () -> accessGate.remember(state));
@@ -566,6 +613,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     /** Stops the engine. Calls in flight are not answered. */
     @Override
     public void close() {
+        withKeys(KeyService::close);
         catchUp.close();
         lastKnown.close();
         log.close();
@@ -576,5 +624,43 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         ttlSharing.stop();
         ticker.stop();
         link.leaderIs(null);
+    }
+
+    private final class KeyNode implements KeyService.Node {
+        @Override
+        public State state() {
+            return machine.state();
+        }
+
+        @Override
+        public boolean hasCaughtUp() {
+            return Engine.this.hasCaughtUp();
+        }
+
+        @Override
+        public String leader() {
+            return controlHub.leader().getEndpoint();
+        }
+
+        @Override
+        public long term() {
+            return log.term();
+        }
+
+        @Override
+        public long appliedIndex() {
+            return appliedIndex;
+        }
+
+        @Override
+        public boolean isFull() {
+            State state = machine.state();
+            return state.bytes() >= state.settings().stateBytesMax() || !memory.allHaveRoomForElements(state);
+        }
+
+        @Override
+        public long electionTimeoutMillis() {
+            return options.electionTimeoutMillis;
+        }
     }
 }

@@ -33,6 +33,7 @@ final class Observers {
         AUDIT,
         ACCESS,
         READS,
+        KEYS,
         DEADLINES,
         LEADERSHIP
     }

@@ -64,6 +64,11 @@ public interface ReplicatedLog extends AutoCloseable {
     /** Whether the log has room for more entries. If not, only priority requests should be appended. */
     boolean hasRoom();
 
+    /** The term as far as this node knows; 1 for a log without elections. */
+    default long term() {
+        return 1;
+    }
+
     /** Whether entries go over a network. An entry is then so expensive that it can be worth waiting for more requests. */
     default boolean usesNetwork() {
         return false;

@@ -101,7 +101,7 @@ public sealed interface KeyOperation {
         public static final int ITEMS_MAX = 128;
 
         /** The most branches that may be inside each other. */
-        public static final int DEPTH_MAX = 32;
+        public static final int DEPTH_MAX = 20;
 
         public Branch {
             Rules.between("number of conditions", conditions.size(), 0, ITEMS_MAX);
@@ -109,6 +109,17 @@ public sealed interface KeyOperation {
             conditions = List.copyOf(conditions);
             then = List.copyOf(then);
             otherwise = List.copyOf(otherwise);
+            Rules.between("depth of nested transactions", 1 + Math.max(depth(then), depth(otherwise)), 1, DEPTH_MAX);
+        }
+
+        private static int depth(List<KeyOperation> operations) {
+            int deepest = 0;
+            for (KeyOperation operation : operations) {
+                if (operation instanceof Branch branch) {
+                    deepest = Math.max(deepest, 1 + Math.max(depth(branch.then), depth(branch.otherwise)));
+                }
+            }
+            return deepest;
         }
 
         @Override

@@ -9,6 +9,7 @@ import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
+import io.whatnot.core.model.KeyCommand;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.NamespaceCommand;
@@ -56,6 +57,8 @@ public final class RequestCodec {
             put(message, prune);
         } else if (command instanceof AccessCommand access) {
             AccessCodec.put(message, access);
+        } else if (command instanceof KeyCommand key) {
+            message.setKeyCommand(KeyCodec.encode(key));
         } else {
             throw new AssertionError(command);
         }
@@ -445,6 +448,7 @@ public final class RequestCodec {
             case ADD_PERMISSION, REMOVE_PERMISSION, REMOVE_ROLE, GRANT_ROLE, REVOKE_ROLE, SET_PASSWORD, REMOVE_USER ->
                 AccessCodec.decode(message);
             case CLUSTER_BEGIN_ACCESS -> AccessCodec.decode(known(message.getClusterBeginAccess()));
+            case KEY_COMMAND -> KeyCodec.decode(message.getKeyCommand());
             case COMMAND_NOT_SET -> throw new IllegalArgumentException("the request has no command");
         };
     }

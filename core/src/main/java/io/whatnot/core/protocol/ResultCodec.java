@@ -166,6 +166,8 @@ public final class ResultCodec {
             message.setPrunePolicies(body);
         } else if (result instanceof Result.Waits waits) {
             message.setWaits(WaitsCodec.encode(waits));
+        } else if (result instanceof Result.Keyed keyed) {
+            message.setKeyed(KeyResultCodec.encode(keyed));
         } else if (!AccessCodec.put(message, result)) {
             throw new AssertionError(result);
         }
@@ -417,6 +419,7 @@ public final class ResultCodec {
             }
             case IDENTITY, USERS, ROLES, DECISION -> AccessCodec.decode(message);
             case WAITS -> WaitsCodec.decode(message.getWaits());
+            case KEYED -> KeyResultCodec.decode(message.getKeyed());
             case ATTACHED, KIND_NOT_SET ->
                 throw new IllegalArgumentException("no result, or one that this version doesn't know: " + message);
         };

@@ -36,6 +36,7 @@ public final class Outbox<I, F> {
     private final FrameStream<F> stream;
     private final Function<List<I>, F> pack;
     private final ToIntFunction<I> size;
+    private final ToIntFunction<I> sentSize;
     private final int itemsMax;
     private final Queue<I> items = new ConcurrentLinkedQueue<>();
     private final AtomicInteger rounds = new AtomicInteger();
@@ -53,6 +54,17 @@ public final class Outbox<I, F> {
      * @param itemsMax the maximum number of items in a frame
      */
     public Outbox(FrameStream<F> stream, Function<List<I>, F> pack, ToIntFunction<I> size, int itemsMax) {
+        this(stream, pack, size, size, itemsMax);
+    }
+
+    /** Creates an outbox for items that take {@code size} bytes while they wait, and {@code sentSize} in a frame. */
+    public Outbox(
+            FrameStream<F> stream,
+            Function<List<I>, F> pack,
+            ToIntFunction<I> size,
+            ToIntFunction<I> sentSize,
+            int itemsMax) {
+        this.sentSize = sentSize;
         this.stream = stream;
         this.pack = pack;
         this.size = size;
@@ -172,17 +184,19 @@ public final class Outbox<I, F> {
     private List<I> next() {
         List<I> batch = new ArrayList<>();
         int taken = 0;
+        int freed = 0;
         while (batch.size() < itemsMax && taken < BYTES_MAX) {
             I item = items.poll();
             if (item == null) {
                 break;
             }
             batch.add(item);
-            taken += size.applyAsInt(item);
+            taken += sentSize.applyAsInt(item);
+            freed += size.applyAsInt(item);
         }
         long before = sentBytes; // only this thread changes it
         sentBytes = before + taken;
-        bytes.addAndGet(-taken);
+        bytes.addAndGet(-freed);
         return batch;
     }
 }

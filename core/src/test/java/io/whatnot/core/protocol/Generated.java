@@ -13,6 +13,7 @@ import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ElementCommand.Condition;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.KeyCommand;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.NamespaceCommand;
@@ -66,6 +67,7 @@ public final class Generated {
         this.alphabet = new Alphabet(random.split());
         commands();
         accessCommands();
+        keys();
         queries();
         results();
         accessResults();
@@ -205,6 +207,23 @@ public final class Generated {
                         number() | 1, ttl(LeaseCommand.TTL_MILLIS_MIN, LeaseCommand.TTL_MILLIS_MAX)));
         generate(LeaseCommand.Release.class, () -> new LeaseCommand.Release(1 + random.nextLong(1_000)));
         generate(LeaseCommand.Cancel.class, () -> new LeaseCommand.Cancel(1 + random.nextLong(1_000)));
+    }
+
+    private void keys() {
+        GeneratedKeys keys = new GeneratedKeys(random, this::value);
+        generate(KeyCommand.Create.class, () -> new KeyCommand.Create(namespace()));
+        generate(KeyCommand.Write.class, () -> new KeyCommand.Write(namespace(), name(20), keys.operation(2)));
+        generate(
+                KeyCommand.Grant.class,
+                () -> new KeyCommand.Grant(
+                        namespace(),
+                        name(20),
+                        random.nextLong(),
+                        random.nextLong(KeyCommand.TTL_SECONDS_MIN, KeyCommand.TTL_SECONDS_MAX)));
+        generate(KeyCommand.KeepAlive.class, () -> new KeyCommand.KeepAlive(namespace(), name(20), random.nextLong()));
+        generate(KeyCommand.Revoke.class, () -> new KeyCommand.Revoke(namespace(), name(20), random.nextLong()));
+        generate(KeyCommand.Compact.class, () -> new KeyCommand.Compact(namespace(), name(20), random.nextLong()));
+        generate(Result.Keyed.class, () -> new Result.Keyed(number(), keys.result(2)));
     }
 
     private void accessCommands() {

@@ -136,8 +136,7 @@ final class Api {
         Message.Builder fields = read.newBuilderForField(query);
         Json.set(fields, parameters);
         read.setField(query, fields.build());
-        EngineStream stream = new EngineStream(engine, peer, exchange.loop());
-        answer(exchange, stream, stream.call(V1.Call.newBuilder().setRead(read)));
+        answer(exchange, new EngineCalls(engine, peer, exchange.loop()).read(read.build()));
     }
 
     private void watch(Exchange exchange, Peer peer) {
@@ -157,42 +156,31 @@ final class Api {
                 .setTtl(SESSION_MILLIS)
                 .setName("console")
                 .build();
-        EngineStream stream = new EngineStream(engine, peer, exchange.loop());
+        EngineCalls calls = new EngineCalls(engine, peer, exchange.loop());
         answer(
                 exchange,
-                stream,
-                stream.call(request(V1.Request.newBuilder().setOpenSession(open)))
-                        .thenCompose(opened -> {
-                            if (!opened.hasOpened()) {
-                                return CompletableFuture.completedFuture(opened);
-                            }
-                            long session = opened.getOpened().getSession();
-                            return stream.call(request(command.setSession(session)
-                                            .setSequence(1)
-                                            .setMark(1)))
-                                    .thenCompose(done -> stream.call(request(V1.Request.newBuilder()
-                                                    .setSession(session)
-                                                    .setSequence(2)
-                                                    .setMark(2)
-                                                    .setCloseSession(V1.CloseSession.getDefaultInstance())))
-                                            .thenApply(closed -> done));
-                        }));
+                calls.submit(V1.Request.newBuilder().setOpenSession(open)).thenCompose(opened -> {
+                    if (!opened.hasOpened()) {
+                        return CompletableFuture.completedFuture(opened);
+                    }
+                    long session = opened.getOpened().getSession();
+                    V1.Request.Builder close = V1.Request.newBuilder()
+                            .setSession(session)
+                            .setSequence(2)
+                            .setMark(2)
+                            .setCloseSession(V1.CloseSession.getDefaultInstance());
+                    return calls.submit(
+                                    command.setSession(session).setSequence(1).setMark(1))
+                            .thenCompose(done -> calls.submit(close).thenApply(closed -> done));
+                }));
     }
 
-    private static V1.Call.Builder request(V1.Request.Builder request) {
-        return V1.Call.newBuilder().setRequest(request.build().toByteString());
+    private static void answer(Exchange exchange, CompletableFuture<V1.Result> result) {
+        answer(exchange, result, Json::of);
     }
 
-    private static void answer(Exchange exchange, EngineStream stream, CompletableFuture<V1.Result> result) {
-        answer(exchange, stream, result, Json::of);
-    }
-
-    /** Responds with the result as {@code json} writes it, or with its refusal, and closes the stream. */
-    static void answer(
-            Exchange exchange,
-            EngineStream stream,
-            CompletableFuture<V1.Result> result,
-            Function<V1.Result, String> json) {
+    /** Responds with the result as {@code json} writes it, or with its refusal. */
+    static void answer(Exchange exchange, CompletableFuture<V1.Result> result, Function<V1.Result, String> json) {
         V1.Result timeout = V1.Result.newBuilder()
                 .setRefused(V1.Refused.newBuilder()
                         .setCode(V1.ErrorCode.TIMEOUT)
@@ -201,7 +189,6 @@ final class Api {
         unlessDone(result, exchange, TimeUnit.SECONDS.toMillis(ANSWER_SECONDS_MAX), () -> result.complete(timeout));
         exchange.answeredBy(result.thenAcceptAsync(
                 answer -> {
-                    stream.close();
                     if (answer.hasRefused()) {
                         exchange.refuse(answer.getRefused());
                     } else {

@@ -29,12 +29,9 @@ final class TreeRoutes {
     private void browse(Exchange exchange, Peer peer) {
         V1.List.Builder list = V1.List.newBuilder();
         Json.set(list, exchange.parameters());
-        EngineStream stream = new EngineStream(engine, peer, exchange.loop());
+        EngineCalls calls = new EngineCalls(engine, peer, exchange.loop());
         Api.answer(
-                exchange,
-                stream,
-                stream.list(list.build()),
-                result -> withFolders(result.getPage(), list.getNamespace(), peer));
+                exchange, calls.list(list.build()), result -> withFolders(result.getPage(), list.getNamespace(), peer));
     }
 
     private String withFolders(V1.Page page, String namespace, Peer peer) {
@@ -64,8 +61,8 @@ final class TreeRoutes {
         }
         V1.List.Builder list = V1.List.newBuilder();
         Json.set(list, parameters);
-        EngineStream stream = new EngineStream(engine, peer, exchange.loop());
-        TreeSearch search = new TreeSearch(text, stream::list);
-        Api.answer(exchange, stream, search.run(list.build()), last -> search.json());
+        EngineCalls calls = new EngineCalls(engine, peer, exchange.loop());
+        TreeSearch search = new TreeSearch(text, calls::list);
+        Api.answer(exchange, search.run(list.build()), last -> search.json());
     }
 }

@@ -21,7 +21,7 @@ public interface NodeLog extends ReplicatedLog {
     /** When this node learned of the latest leader, in milliseconds since 1970; 0 if it has known none. */
     long leaderSinceMillis();
 
-    /** The term as far as this node knows. */
+    @Override
     long term();
 
     /** Whether this node has founded or joined a cluster. */

@@ -9,6 +9,7 @@ import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
+import io.whatnot.core.model.KeyCommand;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.NamespaceCommand;
@@ -113,7 +114,7 @@ final class RequestTextTest {
 
     /** The records that a sealed type permits, but for those that only nodes send. */
     private static List<Class<?>> kindsOf(Class<?> type) {
-        if (type == ClusterCommand.class) {
+        if (type == ClusterCommand.class || type == KeyCommand.class) {
             return List.of();
         }
         return type.isSealed()

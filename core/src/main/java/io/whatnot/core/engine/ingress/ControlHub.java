@@ -10,7 +10,7 @@ import io.whatnot.core.engine.read.CatchUp;
 import io.whatnot.core.engine.read.Reader;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ErrorCode;
-import io.whatnot.core.model.Query;
+import io.whatnot.core.model.KeyCommand;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
@@ -213,6 +213,7 @@ public final class ControlHub {
                     stream,
                     items -> Reply.frame(clusterId.getAsLong(), machine.state().revision(), items),
                     Reply::bytes,
+                    Reply::sentBytes,
                     FRAME_REPLIES_MAX);
         }
 
@@ -314,7 +315,11 @@ public final class ControlHub {
             int before = inFlight.getAndIncrement();
             try {
                 switch (call.getKindCase()) {
-                    case REQUEST -> request(handler.decode(call.getRequest()), before, sink);
+                    case REQUEST ->
+                        request(
+                                handler.decode(call.getRequest()).sentBy(number, forwards() ? call.getSender() : 0),
+                                before,
+                                sink);
                     case READ -> {
                         if (hasRoomFor(before, false, sink)) {
                             read(call.getRead(), sink);
@@ -365,6 +370,11 @@ public final class ControlHub {
                 return;
             }
             Request request = decoded.request();
+            if (request.command() instanceof KeyCommand && !forwards()) {
+                sink.answer(Answer.refusedBeforeTheLog(
+                        ErrorCode.PERMISSION_DENIED, "only nodes may send a key command; use the port listen.etcd"));
+                return;
+            }
             if (request.session() != 0 && !sessions.contains(request.session())) {
                 sink.answer(unattached(request.session()));
                 return;
@@ -417,21 +427,21 @@ public final class ControlHub {
                 sink.answer(Answer.tryLater("earlier answers have not been read yet", 20));
                 return;
             }
-            Query query = QueryCodec.decode(read);
+            Reader.Reading reading = reader.reading(QueryCodec.decode(read), peer.user());
             switch (read.getConsistency()) {
-                case CONSISTENCY_LINEARIZABLE -> reader.linearizable(query, peer.user(), sink);
+                case CONSISTENCY_LINEARIZABLE -> reader.linearizable(reading, sink);
                 case CONSISTENCY_SESSION -> {
                     if (read.getMinRevision() < 0) {
                         throw new IllegalArgumentException("min_revision is out of range: "
                                 + Long.toUnsignedString(read.getMinRevision()) + "; the largest is " + Long.MAX_VALUE);
                     }
-                    reader.session(read.getMinRevision(), query, peer.user(), sink);
+                    reader.session(read.getMinRevision(), reading, sink);
                 }
                 case CONSISTENCY_NODE -> {
                     if (read.getLastKnown()) {
-                        reader.lastKnown(query, peer.user(), sink);
+                        reader.lastKnown(reading, sink);
                     } else {
-                        reader.node(query, peer.user(), sink);
+                        reader.node(reading, sink);
                     }
                 }
                 case UNRECOGNIZED -> throw new IllegalArgumentException("unknown consistency");

@@ -5,6 +5,7 @@ import io.whatnot.core.engine.Answer;
 import io.whatnot.core.engine.Counters;
 import io.whatnot.core.engine.Counters.Counter;
 import io.whatnot.core.engine.HeapBudget;
+import io.whatnot.core.engine.leader.DecodedRequest;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
@@ -24,6 +25,7 @@ import io.whatnot.core.wire.Wire;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -79,14 +81,14 @@ public final class LeaderLink {
     }
 
     /** Forwards a request to the leader and passes the answer to {@code sink}. */
-    void forward(long session, ByteString request, boolean isPriority, Answer.Sink sink) {
+    void forward(DecodedRequest request, Answer.Sink sink) {
         LeaderStream to = current();
         if (to == null) {
             sink.answer(
                     Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, "this node knows no leader; try another node"));
         } else {
             counters.count(Counter.REQUESTS_FORWARDED);
-            to.forward(session, request, isPriority, sink);
+            to.forward(request, sink);
         }
     }
 
@@ -100,10 +102,17 @@ public final class LeaderLink {
     /** A request that the leader has not answered, and the session it was sent in; 0 if none. */
     private record Pending(long session, int bytes, Answer.Sink sink) {}
 
+    /** Whether a stream has carried a request. Whichever comes first, a frame or the end, decides for good. */
+    private enum Use {
+        NOTHING_SENT,
+        SENT,
+        ENDED_UNUSED
+    }
+
     /** One stream to one leader. */
     private final class LeaderStream implements FrameListener<V1.ControlReply> {
-        private final Multiplexer<Pending> calls =
-                new Multiplexer<>((request, why) -> request.sink.answer(Answer.unknown(why)));
+        private final Multiplexer<Pending> calls = new Multiplexer<>(this::unanswered);
+        private final AtomicReference<Use> use = new AtomicReference<>(Use.NOTHING_SENT);
         private final AtomicLong pendingBytes = new AtomicLong();
         private final AttachedSessions attached = new AttachedSessions(machine);
         private final FrameStream<V1.ControlFrame> stream;
@@ -118,14 +127,31 @@ public final class LeaderLink {
                             .setCluster(clusterName)
                             .setForwards(true))
                     .build());
-            outbox = new Outbox<>(stream, LeaderStream::frame, V1.Call::getSerializedSize, 256);
+            outbox = new Outbox<>(stream, this::pack, V1.Call::getSerializedSize, 256);
         }
 
-        private static V1.ControlFrame frame(List<V1.Call> calls) {
-            return V1.ControlFrame.newBuilder().addAllCalls(calls).build();
+        private V1.ControlFrame pack(List<V1.Call> packed) {
+            return settle(Use.SENT) == Use.SENT
+                    ? V1.ControlFrame.newBuilder().addAllCalls(packed).build()
+                    : V1.ControlFrame.getDefaultInstance();
         }
 
-        void forward(long session, ByteString request, boolean isPriority, Answer.Sink sink) {
+        /** A stream to a dead leader never gets ready. Its requests had no effect, so they may be sent again. */
+        private void unanswered(Pending request, String why) {
+            request.sink.answer(
+                    settle(Use.ENDED_UNUSED) == Use.ENDED_UNUSED
+                            ? Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, why)
+                            : Answer.unknown(why));
+        }
+
+        private Use settle(Use wanted) {
+            return use.updateAndGet(now -> now == Use.NOTHING_SENT ? wanted : now);
+        }
+
+        void forward(DecodedRequest decoded, Answer.Sink sink) {
+            long session = decoded.request().session();
+            ByteString request = decoded.bytes();
+            boolean isPriority = decoded.isPriority();
             if (calls.unanswered().size() >= (isPriority ? 2 * PENDING_MAX : PENDING_MAX)) {
                 sink.answer(Answer.tryLater("this node has " + PENDING_MAX + " requests in flight to the leader", 50));
                 return;
@@ -147,7 +173,11 @@ public final class LeaderLink {
             }
             pendingBytes.addAndGet(request.size());
             long id = calls.add(new Pending(session, request.size(), sink));
-            send(V1.Call.newBuilder().setId(id).setRequest(request).setTrace(sink.trace()));
+            send(V1.Call.newBuilder()
+                    .setId(id)
+                    .setRequest(request)
+                    .setTrace(sink.trace())
+                    .setSender(session == 0 ? decoded.sender() & Long.MAX_VALUE : 0));
         }
 
         private void send(V1.Call.Builder call) {

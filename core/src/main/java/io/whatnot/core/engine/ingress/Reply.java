@@ -1,6 +1,8 @@
 package io.whatnot.core.engine.ingress;
 
 import io.whatnot.core.engine.Answer;
+import io.whatnot.core.model.Result;
+import io.whatnot.core.protocol.KeyResultCodec;
 import io.whatnot.core.protocol.ResultCodec;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.Applied;
@@ -16,8 +18,20 @@ sealed interface Reply {
         return ANSWER_BYTES;
     }
 
+    /** The approximate size in a frame. It is larger than {@link #bytes} if the reply refers to data of the state. */
+    default int sentBytes() {
+        return bytes();
+    }
+
     /** The answer to a call. */
     record OfAnswer(long call, Answer answer) implements Reply {
+        @Override
+        public int sentBytes() {
+            return answer.result() instanceof Result.Keyed keyed
+                    ? Math.toIntExact(KeyResultCodec.bytes(keyed.result()))
+                    : ANSWER_BYTES;
+        }
+
         V1.Answer encode() {
             return V1.Answer.newBuilder()
                     .setId(call)

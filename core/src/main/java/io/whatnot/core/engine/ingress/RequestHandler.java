@@ -19,13 +19,17 @@ import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.KeyCommand;
+import io.whatnot.core.model.KeyResult;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.model.UnsupportedException;
+import io.whatnot.core.protocol.FieldLimit;
 import io.whatnot.core.protocol.RequestCodec;
+import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.AccessRules;
 import io.whatnot.core.state.Disclosure;
 import io.whatnot.core.state.NamespaceStateMachine;
@@ -90,7 +94,17 @@ public final class RequestHandler {
      * @throws UnsupportedException if the request needs a higher feature level than this node supports
      */
     DecodedRequest decode(ByteString bytes) throws InvalidProtocolBufferException {
-        Request request = RequestCodec.decodeNew(bytes);
+        return supported(bytes, RequestCodec.decodeNew(bytes));
+    }
+
+    /** Encodes a request of this node, and refuses it like {@link #decode} if a leader would. */
+    DecodedRequest encode(Request request) throws InvalidProtocolBufferException {
+        ByteString bytes = RequestCodec.encode(request);
+        FieldLimit.check(V1.Request.getDescriptor(), bytes);
+        return supported(bytes, request);
+    }
+
+    private DecodedRequest supported(ByteString bytes, Request request) {
         int needed = request.command().minLevel();
         if (needed > levelMax) {
             throw new UnsupportedException("the request needs feature level " + needed
@@ -120,6 +134,9 @@ public final class RequestHandler {
                     Answer.refusedBeforeTheLog(
                             ErrorCode.PERMISSION_DENIED,
                             "administration commands are accepted only from the machine of a node, by loopback: run them there"));
+        } else if (command instanceof KeyCommand key && !mayActAs(key.user(), peer, forwarded)) {
+            sink.answer(Answer.refusedBeforeTheLog(
+                    ErrorCode.PERMISSION_DENIED, "only a node of the cluster may send a command for another user"));
         } else if (peer.origin() == Origin.SECRET && SecretUser.isEndangeredBy(command)) {
             sink.answer(Answer.refusedBeforeTheLog(ErrorCode.INVALID_ARGUMENT, SecretUser.REFUSAL));
         } else if (ticker.term() != 0) {
@@ -129,8 +146,12 @@ public final class RequestHandler {
         } else if (!link.knowsLeader() && !log.waitsFor().isEmpty()) {
             sink.answer(Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, log.waitsFor()));
         } else {
-            link.forward(decoded.request().session(), decoded.bytes(), decoded.isPriority(), sink);
+            link.forward(decoded, sink);
         }
+    }
+
+    private static boolean mayActAs(String user, Peer peer, boolean forwarded) {
+        return user.isEmpty() || user.equals(peer.user()) || (forwarded && peer.isNode());
     }
 
     /** Whether access control is active, or configured and not yet started. */
@@ -256,7 +277,9 @@ public final class RequestHandler {
     private void refuseUnlessDone(DecodedRequest decoded, Refused refusal, Answer.Sink sink) {
         Request request = decoded.request();
         if (!request.command().needsSession()) {
-            sink.answer(new Answer(refusal, 0, true));
+            boolean isForKeys = request.command() instanceof KeyCommand key && !(key instanceof KeyCommand.Create);
+            Result full = new Result.Keyed(machine.state().revision(), KeyResult.Problem.NO_SPACE);
+            sink.answer(new Answer(isForKeys ? full : refusal, 0, true));
             return;
         }
         Request behind = new Request(request.session(), 0, 0, List.of(), "", new SessionCommand.Heartbeat());

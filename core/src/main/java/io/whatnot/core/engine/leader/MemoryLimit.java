@@ -8,6 +8,8 @@ import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.KeyCommand;
+import io.whatnot.core.model.KeyOperation;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.NamespaceCommand;
 import io.whatnot.core.model.PoolCommand;
@@ -136,7 +138,8 @@ public final class MemoryLimit {
         return null;
     }
 
-    private boolean allHaveRoomForElements(State state) {
+    /** Whether new elements fit into all heaps that this node knows of. */
+    public boolean allHaveRoomForElements(State state) {
         for (NodeLevel node : others) {
             if (!hasRoomForElements(node.memory(), state)) {
                 return false;
@@ -166,6 +169,9 @@ public final class MemoryLimit {
                     .anyMatch(operation -> operation instanceof Transaction.Operation.Change change
                             && addsElements(change.command(), state, viewer));
         }
+        if (command instanceof KeyCommand.Write write) {
+            return putsKeys(write.operation());
+        }
         if (command instanceof ElementCommand.Register register) {
             return find(state, viewer, register) == null;
         }
@@ -174,6 +180,14 @@ public final class MemoryLimit {
             return before == null || before.value().size() < put.value().size();
         }
         return command instanceof ElementCommand.RegisterUnique;
+    }
+
+    /** Every put adds to the history. */
+    private static boolean putsKeys(KeyOperation operation) {
+        return operation instanceof KeyOperation.Branch branch
+                ? Stream.concat(branch.then().stream(), branch.otherwise().stream())
+                        .anyMatch(MemoryLimit::putsKeys)
+                : operation instanceof KeyOperation.Put;
     }
 
     /** The refusal must not tell a user without the right whether an element exists, or how large it is. */
@@ -191,6 +205,10 @@ public final class MemoryLimit {
     private static boolean addsNothingElse(Command command) {
         return command instanceof ElementCommand
                 || command instanceof Transaction
+                || command instanceof KeyCommand.Write
+                || command instanceof KeyCommand.KeepAlive
+                || command instanceof KeyCommand.Revoke
+                || command instanceof KeyCommand.Compact
                 || command instanceof SessionCommand.Heartbeat
                 || command instanceof SessionCommand.Close
                 || command instanceof SessionCommand.Reclaim

@@ -120,7 +120,7 @@ public final class Proposer {
         }
         waiting.incrementAndGet();
         waitingBytes.addAndGet(request.bytes().size());
-        (isPriority ? first : others).add(request.request().session(), new Submission(request, sink));
+        (isPriority ? first : others).add(request.sender(), new Submission(request, sink));
         drain();
     }
 

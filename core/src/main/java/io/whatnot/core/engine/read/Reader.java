@@ -34,7 +34,13 @@ public final class Reader {
     /** The most reads whose answers are sent together. The first answer waits for the others. */
     static final int GROUP_MAX = 256;
 
-    private record LinearizableRead(Query query, String user, long term, long timeMillis, Answer.Sink sink) {}
+    /** What a read does once this node's state is new enough. It runs on a read thread. */
+    public interface Reading {
+        /** Answers from the state. The time is the one for {@link Answer#timeMillis}. */
+        Answer from(State state, long timeMillis);
+    }
+
+    private record LinearizableRead(Reading reading, long term, long timeMillis, Answer.Sink sink) {}
 
     private final NamespaceStateMachine machine;
     private final ReplicatedLog log;
@@ -72,6 +78,21 @@ public final class Reader {
         this.executor = executor;
     }
 
+    /** The reading that answers a query for a user, who is empty if the caller is not authenticated. */
+    public Reading reading(Query query, String user) {
+        return new Reading() {
+            @Override
+            public Answer from(State state, long timeMillis) {
+                return answer(state, query, Viewer.of(state.access(), user), timeMillis);
+            }
+
+            @Override
+            public String toString() {
+                return query.toString();
+            }
+        };
+    }
+
     /** Runs a task that makes several reads, so that the first one does not take a read index for itself alone. */
     public void gather(Runnable reads) {
         boolean first;
@@ -88,16 +109,12 @@ public final class Reader {
         }
     }
 
-    /**
-     * Answers once this node has applied all entries committed before this call.
-     *
-     * @param user the caller; empty if not authenticated
-     */
-    public void linearizable(Query query, String user, Answer.Sink sink) {
+    /** Answers once this node has applied all entries committed before this call. */
+    public void linearizable(Reading reading, Answer.Sink sink) {
         // Read the time after receiving the call and before confirming leadership. The time is valid only if this node
         // remains the leader in the same term throughout.
         long term = ticker.term();
-        LinearizableRead read = new LinearizableRead(query, user, term, clock.now(), sink);
+        LinearizableRead read = new LinearizableRead(reading, term, clock.now(), sink);
         boolean first;
         synchronized (this) {
             if (gathered.size() >= WAITING_MAX) {
@@ -151,36 +168,36 @@ public final class Reader {
         for (int from = 0; from < reads.size(); from += GROUP_MAX) {
             List<LinearizableRead> group = reads.subList(from, Math.min(from + GROUP_MAX, reads.size()));
             for (LinearizableRead read : group) {
-                answer(state, read.query, read.user, term != 0 && read.term == term ? read.timeMillis : 0, read.sink);
+                answer(state, read.reading, term != 0 && read.term == term ? read.timeMillis : 0, read.sink);
             }
             group.forEach(read -> read.sink.flush());
         }
     }
 
     /** Answers once this node has applied that revision. */
-    public void session(long minRevision, Query query, String user, Answer.Sink sink) {
+    public void session(long minRevision, Reading reading, Answer.Sink sink) {
         catchUp.whenApplied(
                 minRevision,
                 state -> {
-                    answer(state, query, user, 0, sink);
+                    answer(state, reading, 0, sink);
                     sink.flush();
                 },
                 () -> sink.answer(new Answer(catchUp.refusal(minRevision), 0, true)));
     }
 
     /** Answers from this node's current state. Waits only if the node has just started. */
-    public void node(Query query, String user, Answer.Sink sink) {
-        session(0, query, user, sink);
+    public void node(Reading reading, Answer.Sink sink) {
+        session(0, reading, sink);
     }
 
     /** Like {@link #node}, but a node that has started without a leader answers from its log on disk. */
-    public void lastKnown(Query query, String user, Answer.Sink sink) {
+    public void lastKnown(Reading reading, Answer.Sink sink) {
         State replayed = lastKnown.replayed();
         if (replayed == null) {
-            node(query, user, sink);
+            node(reading, sink);
         } else {
             executor.execute(() -> {
-                answer(replayed, query, user, 0, sink);
+                answer(replayed, reading, 0, sink);
                 sink.flush();
             });
         }
@@ -192,17 +209,15 @@ public final class Reader {
     }
 
     /** Skips the reads of disconnected clients, so that a flood of abandoned reads does not delay other clients. */
-    private void answer(State state, Query query, String user, long timeMillis, Answer.Sink sink) {
+    private void answer(State state, Reading reading, long timeMillis, Answer.Sink sink) {
         if (!sink.isWanted()) {
             return;
         }
         Answer answer;
         try {
-            answer = accessGate.isClosed(state)
-                    ? Answer.accessAwaited()
-                    : answer(state, query, Viewer.of(state.access(), user), timeMillis);
+            answer = accessGate.isClosed(state) ? Answer.accessAwaited() : reading.from(state, timeMillis);
         } catch (RuntimeException | AssertionError | StackOverflowError bug) {
-            LOG.error("a read can't be answered: {}", query, bug);
+            LOG.error("a read can't be answered: {}", reading, bug);
             answer = new Answer(
                     new Result.Refused(ErrorCode.INTERNAL, "the read failed on this node; its log says why"), 0, false);
         }

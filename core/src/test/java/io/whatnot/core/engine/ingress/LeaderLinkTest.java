@@ -6,10 +6,12 @@ import com.google.protobuf.ByteString;
 import io.whatnot.core.engine.Answer;
 import io.whatnot.core.engine.Counters;
 import io.whatnot.core.engine.FakeStream;
+import io.whatnot.core.engine.leader.DecodedRequest;
 import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.NamespaceCommand;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
@@ -52,8 +54,9 @@ class LeaderLinkTest {
         return new Request(session, 0, 0, List.of(), "", command);
     }
 
-    private static ByteString heartbeat(long session) {
-        return RequestCodec.encode(request(session, new SessionCommand.Heartbeat()));
+    private static DecodedRequest heartbeat(long session) {
+        Request heartbeat = request(session, new SessionCommand.Heartbeat());
+        return new DecodedRequest(RequestCodec.encode(heartbeat), heartbeat);
     }
 
     private Result.Refused refused() {
@@ -63,7 +66,7 @@ class LeaderLinkTest {
 
     @Test
     void aSessionThatTheFollowerDoesNotKnowYetIsNotSaidToBeGone() {
-        link.forward(7, heartbeat(7), true, answers::add);
+        link.forward(heartbeat(7), answers::add);
         assertThat(refused().code()).isEqualTo(ErrorCode.UNAVAILABLE);
         assertThat(answers.get(0).notProposed()).isTrue();
     }
@@ -71,7 +74,7 @@ class LeaderLinkTest {
     @Test
     void theAnswerOfAnotherClusterAtTheAddressOfTheLeaderIsNotPassedOn() {
         long session = open();
-        link.forward(session, heartbeat(session), true, answers::add);
+        link.forward(heartbeat(session), answers::add);
 
         Objects.requireNonNull(leader.listener)
                 .frame(V1.ControlReply.newBuilder().setClusterId(8).build());
@@ -83,7 +86,7 @@ class LeaderLinkTest {
     @Test
     void aSessionThatMayHaveBeenForgottenIsToBeReclaimed() {
         machine.apply(new Entry(1, List.of(request(0, new ClusterCommand.Epoch(3, 10_000)))));
-        link.forward(7, heartbeat(7), true, answers::add);
+        link.forward(heartbeat(7), answers::add);
         assertThat(refused().code()).isEqualTo(ErrorCode.RECOVERING);
     }
 
@@ -91,14 +94,14 @@ class LeaderLinkTest {
     void aSessionThatHasEndedIsSaidToBeGone() {
         long session = open();
         machine.apply(new Entry(20_000, List.of()));
-        link.forward(session, heartbeat(session), true, answers::add);
+        link.forward(heartbeat(session), answers::add);
         assertThat(refused().code()).isEqualTo(ErrorCode.SESSION_EXPIRED);
     }
 
     @Test
     void aTimeOfTheSameEpochIsPassedOn() {
         long session = open();
-        link.forward(session, heartbeat(session), true, answers::add);
+        link.forward(heartbeat(session), answers::add);
         leader.answer(machine.state().revision() + 5, 4_711);
         assertThat(answers.get(0).timeMillis()).isEqualTo(4_711);
     }
@@ -106,7 +109,7 @@ class LeaderLinkTest {
     @Test
     void aTimeOfAnotherEpochIsNotPassedOn() {
         long session = open();
-        link.forward(session, heartbeat(session), true, answers::add);
+        link.forward(heartbeat(session), answers::add);
         leader.answer(3L << 44, 4_711);
         assertThat(answers.get(0).result()).isInstanceOf(Result.Alive.class);
         assertThat(answers.get(0).timeMillis()).isZero();
@@ -115,7 +118,7 @@ class LeaderLinkTest {
     @Test
     void anOpeningInAnotherEpochIsToBeAskedForAgainForItProvesNoTime() {
         Request open = request(0, new SessionCommand.Open(new Secret(0, 1), 10_000, ""));
-        link.forward(0, RequestCodec.encode(open), true, answers::add);
+        link.forward(new DecodedRequest(RequestCodec.encode(open), open), answers::add);
         leader.answer(3L << 44, 4_711, new Result.Opened((3L << 44) + 1, 14_711));
         assertThat(refused().code()).isEqualTo(ErrorCode.UNAVAILABLE);
         assertThat(answers.get(0).notProposed())
@@ -132,11 +135,11 @@ class LeaderLinkTest {
     @Test
     void aSessionThatTheLeaderRefusesIsAttachedAgainWithTheNextRequest() {
         long session = open();
-        link.forward(session, heartbeat(session), true, answers::add);
+        link.forward(heartbeat(session), answers::add);
         leader.answer(machine.state().revision(), 0, new Result.Refused(ErrorCode.UNAUTHENTICATED, "not attached"));
         assertThat(refused().code()).isEqualTo(ErrorCode.UNAVAILABLE);
 
-        link.forward(session, heartbeat(session), true, answers::add);
+        link.forward(heartbeat(session), answers::add);
 
         assertThat(leader.calls()).extracting(V1.Call::hasAttach).containsExactly(true, false, true, false);
     }
@@ -144,18 +147,22 @@ class LeaderLinkTest {
     @Test
     void tooManyBytesInFlightAreRefusedUntilTheLeaderAnswersButHeartbeatsPass() {
         long session = open();
-        ByteString large = ByteString.copyFrom(new byte[1 << 20]);
-        for (long bytes = 0; bytes < LeaderLink.PENDING_BYTES_MAX; bytes += large.size()) {
-            link.forward(session, large, false, answer -> {});
+        DecodedRequest large = new DecodedRequest(
+                ByteString.copyFrom(new byte[1 << 20]),
+                new Request(session, 1, 0, List.of(), "", new NamespaceCommand.Create("n")));
+        for (long bytes = 0;
+                bytes < LeaderLink.PENDING_BYTES_MAX;
+                bytes += large.bytes().size()) {
+            link.forward(large, answer -> {});
         }
 
-        link.forward(session, large, false, answers::add);
+        link.forward(large, answers::add);
         assertThat(refused().message()).contains("bytes in flight to the leader");
         assertThat(answers.remove(0).notProposed()).isTrue();
 
         leader.answer(machine.state().revision(), 0);
-        link.forward(session, large, false, answers::add);
-        link.forward(session, heartbeat(session), true, answers::add);
+        link.forward(large, answers::add);
+        link.forward(heartbeat(session), answers::add);
         assertThat(answers).as("refusals").isEmpty();
     }
 

@@ -49,8 +49,8 @@ final class CatchUpTest {
     @Test
     void aReadOfANodeThatHasJustStartedWaitsUntilItHasCaughtUp() {
         node.catchUp.start();
-        reader.node(X, "", sinks.sink());
-        reader.session(0, X, "", sinks.sink());
+        reader.node(reader.reading(X, ""), sinks.sink());
+        reader.session(0, reader.reading(X, ""), sinks.sink());
         node.put("/x", "new");
         assertThat(sinks.answers).isEmpty();
 
@@ -67,7 +67,7 @@ final class CatchUpTest {
         Request identify = new Request(0, 0, 0, List.of(), "", new ClusterCommand.Identify(7));
         node.machine.apply(new Entry(1, List.of(identify), FeatureLevel.NEWEST));
         node.catchUp.start();
-        reader.node(X, "", sinks.sink());
+        reader.node(reader.reading(X, ""), sinks.sink());
         node.log.caughtUp();
         assertThat(sinks.answers).isEmpty();
 
@@ -81,7 +81,7 @@ final class CatchUpTest {
     @Test
     void aNodeThatCanReachNoLeaderAfterItsStartRefusesToShowItsState() {
         node.catchUp.start();
-        reader.node(X, "", sinks.sink());
+        reader.node(reader.reading(X, ""), sinks.sink());
         client.start(1, WatchClient.watching("/").setInitialState(true));
         node.settle();
 
@@ -112,7 +112,7 @@ final class CatchUpTest {
         node.scheduler.pass(100);
         node.put("/x", "new");
         node.log.caughtUp();
-        reader.node(X, "", sinks.sink());
+        reader.node(reader.reading(X, ""), sinks.sink());
         assertThat(sinks.only().result()).isInstanceOf(Result.Found.class);
     }
 

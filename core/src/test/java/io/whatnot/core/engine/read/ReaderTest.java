@@ -57,7 +57,7 @@ class ReaderTest {
     @Test
     void aLinearizableReadIsAnsweredOnlyOnceTheNodeHasWhatWasCommittedWhenItCame() {
         put("old");
-        reader.linearizable(X, "", sinks.sink());
+        reader.linearizable(reader.reading(X, ""), sinks.sink());
         put("new");
         assertThat(sinks.answers).isEmpty();
         log.caughtUp();
@@ -66,9 +66,9 @@ class ReaderTest {
 
     @Test
     void linearizableReadsThatComeWhileAQuestionIsUnderWayShareTheNextAndNotThatOne() {
-        reader.linearizable(X, "", sinks.sink());
-        reader.linearizable(X, "", sinks.sink());
-        reader.linearizable(X, "", sinks.sink());
+        reader.linearizable(reader.reading(X, ""), sinks.sink());
+        reader.linearizable(reader.reading(X, ""), sinks.sink());
+        reader.linearizable(reader.reading(X, ""), sinks.sink());
         assertThat(log.readers).hasSize(1);
         log.caughtUp();
         assertThat(sinks.answers).hasSize(1);
@@ -76,14 +76,14 @@ class ReaderTest {
         log.caughtUp();
         assertThat(sinks.answers).hasSize(3);
         assertThat(log.readers).isEmpty();
-        reader.linearizable(X, "", sinks.sink());
+        reader.linearizable(reader.reading(X, ""), sinks.sink());
         assertThat(log.readers).hasSize(1);
     }
 
     @Test
     void gatheredReadsDoNotShareAReadIndexThatWasRequestedBeforeThem() {
-        reader.linearizable(X, "", sinks.sink());
-        reader.gather(() -> reader.linearizable(X, "", sinks.sink()));
+        reader.linearizable(reader.reading(X, ""), sinks.sink());
+        reader.gather(() -> reader.linearizable(reader.reading(X, ""), sinks.sink()));
         log.caughtUp();
         assertThat(sinks.answers).hasSize(1);
         log.caughtUp();
@@ -93,7 +93,7 @@ class ReaderTest {
     @Test
     void gatheredReadsAreAnsweredAlthoughTheTaskThatMadeThemFails() {
         assertThatThrownBy(() -> reader.gather(() -> {
-                    reader.linearizable(X, "", sinks.sink());
+                    reader.linearizable(reader.reading(X, ""), sinks.sink());
                     throw new IllegalStateException("planned");
                 }))
                 .hasMessage("planned");
@@ -105,14 +105,14 @@ class ReaderTest {
     void aFrameWithoutReadsRequestsNoReadIndexAndDoesNotStopTheNextRead() {
         reader.gather(() -> {});
         assertThat(log.readers).isEmpty();
-        reader.linearizable(X, "", sinks.sink());
+        reader.linearizable(reader.reading(X, ""), sinks.sink());
         assertThat(log.readers).hasSize(1);
     }
 
     @Test
     void aLinearizableReadThatCannotBeConfirmedIsRefusedAndTheNextIsAskedFor() {
-        reader.linearizable(X, "", sinks.sink());
-        reader.linearizable(X, "", sinks.sink());
+        reader.linearizable(reader.reading(X, ""), sinks.sink());
+        reader.linearizable(reader.reading(X, ""), sinks.sink());
         log.readers.remove().failed("no majority");
         assertThat(Sinks.code(sinks.only())).isEqualTo(ErrorCode.UNAVAILABLE);
         assertThat(Sinks.refused(sinks.only()).message()).contains("no majority");
@@ -124,7 +124,7 @@ class ReaderTest {
     void aLinearizableReadOnTheLeaderProvesTheTimeAtWhichItCame() {
         ticker.start(1, 5_000, Long.MAX_VALUE);
         scheduler.pass(100);
-        reader.linearizable(X, "", sinks.sink());
+        reader.linearizable(reader.reading(X, ""), sinks.sink());
         scheduler.pass(100);
         log.caughtUp();
         assertThat(sinks.only().timeMillis()).isEqualTo(5_100);
@@ -133,7 +133,7 @@ class ReaderTest {
     @Test
     void aLinearizableReadProvesNoTimeWhenTheLeaderIsAnotherByThen() {
         ticker.start(1, 5_000, Long.MAX_VALUE);
-        reader.linearizable(X, "", sinks.sink());
+        reader.linearizable(reader.reading(X, ""), sinks.sink());
         ticker.stop();
         ticker.start(3, 5_000, Long.MAX_VALUE);
         log.caughtUp();
@@ -144,7 +144,7 @@ class ReaderTest {
     void aReadOfANodeIsAnsweredAtOnceAndProvesNoTime() {
         ticker.start(1, 5_000, Long.MAX_VALUE);
         put("old");
-        reader.node(X, "", sinks.sink());
+        reader.node(reader.reading(X, ""), sinks.sink());
         assertThat(value(sinks.only())).contains(Value.of("old"));
         assertThat(sinks.only().timeMillis()).isZero();
         assertThat(log.readers).isEmpty();
@@ -154,7 +154,7 @@ class ReaderTest {
     void aReadOfASessionWaitsUntilTheNodeHasWhatTheSessionSaw() {
         ticker.start(1, 5_000, Long.MAX_VALUE);
         put("old");
-        reader.session(node.revision() + 1, X, "", sinks.sink());
+        reader.session(node.revision() + 1, reader.reading(X, ""), sinks.sink());
         assertThat(sinks.answers).isEmpty();
         put("new");
         assertThat(value(sinks.only())).contains(Value.of("new"));
@@ -163,7 +163,7 @@ class ReaderTest {
 
     @Test
     void aReadOfASessionThatWaitsTooLongIsRefused() {
-        reader.session(node.revision() + 1, X, "", sinks.sink());
+        reader.session(node.revision() + 1, reader.reading(X, ""), sinks.sink());
         scheduler.pass(CatchUp.WAIT_MILLIS_MAX - 1);
         assertThat(sinks.answers).isEmpty();
         scheduler.pass(1);
@@ -176,21 +176,21 @@ class ReaderTest {
     void theStateOfAListingIsHeldForAMinuteAndNoLonger() {
         put("1");
         node.put("/y", "2");
-        reader.node(page("/", 0), "", sinks.sink());
+        reader.node(reader.reading(page("/", 0), ""), sinks.sink());
         Result.Page first = (Result.Page) sinks.answers.get(0).result();
         assertThat(first.more()).isTrue();
         node.put("/z", "3");
 
         scheduler.pass(HeldStates.HELD_MILLIS - 1);
-        reader.node(page("/x", first.view()), "", sinks.sink());
+        reader.node(reader.reading(page("/x", first.view()), ""), sinks.sink());
         Result.Page second = (Result.Page) sinks.answers.get(1).result();
         assertThat(second.revision()).isEqualTo(first.revision());
         assertThat(second.more()).as("what came later is none of this").isFalse();
 
-        reader.node(page("/", 0), "", sinks.sink());
+        reader.node(reader.reading(page("/", 0), ""), sinks.sink());
         long view = ((Result.Page) sinks.answers.get(2).result()).view();
         scheduler.pass(HeldStates.HELD_MILLIS);
-        reader.node(page("/x", view), "", sinks.sink());
+        reader.node(reader.reading(page("/x", view), ""), sinks.sink());
         assertThat(Sinks.code(sinks.answers.get(3))).isEqualTo(ErrorCode.VIEW_EXPIRED);
     }
 

@@ -1,0 +1,292 @@
+package io.whatnot.core.engine.keys;
+
+import io.whatnot.core.engine.Answer;
+import io.whatnot.core.engine.ingress.DirectCalls;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.KeyCommand;
+import io.whatnot.core.model.KeyQuery;
+import io.whatnot.core.model.Request;
+import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.state.KeyQueries;
+import io.whatnot.core.state.State;
+import io.whatnot.core.state.keys.KeySpace;
+import io.whatnot.core.time.Scheduler;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls for one key namespace on one node. Any thread may call, and no method blocks.
+ *
+ * <p>A call is answered once, on any thread, also the apply thread. The answer is a {@link Result.Keyed} or a refusal.
+ * Only TIMEOUT leaves open whether a write has taken effect. A write is sent again only if it is certain that it had no
+ * effect, so an election is usually a delay and not an error.
+ */
+public final class KeyService {
+    /** The message of UNAVAILABLE while this node knows no leader. */
+    public static final String NO_LEADER = "this node knows no leader";
+
+    /** The longest time that a call takes. */
+    public static final long CALL_MILLIS_MAX = 7_000;
+
+    private static final long AGAIN_MILLIS_MIN = 10;
+    private static final long AGAIN_MILLIS_MAX = 200;
+
+    /** What the service needs to know of its node. */
+    public interface Node {
+        State state();
+
+        /** Whether the node has applied all entries that were committed when it started. */
+        boolean hasCaughtUp();
+
+        /** The leader's endpoint; empty if none is known. */
+        String leader();
+
+        long term();
+
+        long appliedIndex();
+
+        /** Whether the cluster refuses more data, as far as this node knows. */
+        boolean isFull();
+
+        long electionTimeoutMillis();
+    }
+
+    /** The cluster's time in the latest entry, and when this node applied that entry. */
+    private record Clock(long timeMillis, long atNanos) {}
+
+    private final String namespace;
+    private final Node node;
+    private final DirectCalls calls;
+    private final Scheduler scheduler;
+    private final CallDeadlines deadlines;
+    private final NamespaceKeeper keeper;
+    private final ToldRevision told = new ToldRevision();
+    private volatile Clock clock;
+
+    /**
+     * Creates the service, which is idle until {@link #start}.
+     *
+     * @param watches where watchers are served
+     */
+    @SuppressWarnings("UnusedVariable")
+    public KeyService(String namespace, Node node, DirectCalls calls, Scheduler scheduler, Executor watches) {
+        this.namespace = new KeyCommand.Create(namespace).namespace(); // checks the name
+        this.node = node;
+        this.calls = calls;
+        this.scheduler = scheduler;
+        this.deadlines = new CallDeadlines(scheduler, CALL_MILLIS_MAX);
+        this.keeper = new NamespaceKeeper(namespace, node::state, calls, scheduler);
+        this.clock = new Clock(node.state().timeMillis(), scheduler.nanoTime());
+    }
+
+    public String namespace() {
+        return namespace;
+    }
+
+    /** Sends a command through the log. Its user must be the caller's. */
+    public void write(KeyCaller caller, KeyCommand command, Consumer<Result> answer) {
+        Request request = request(command);
+        new Call(caller, answer) {
+            @Override
+            void send() {
+                calls.submit(request, caller.peer(), caller.connection(), this);
+            }
+        }.begin();
+    }
+
+    /** Answers a query. If it is not linearizable, it still sees every revision that this node has answered with. */
+    public void read(KeyCaller caller, KeyQuery query, boolean linearizable, Consumer<Result> answer) {
+        long minRevision = told.get();
+        new Call(caller, answer) {
+            @Override
+            void send() {
+                calls.read(this::read, linearizable, minRevision, caller.peer(), this);
+            }
+
+            private Answer read(State state, long unusedTimeMillis) {
+                String user = caller.peer().user();
+                return new Answer(KeyQueries.answer(state, namespace, query, user, timeMillis()), 0, false);
+            }
+        }.begin();
+    }
+
+    /** Opens a stream of watches. */
+    public KeyWatchStream watch(KeyCaller caller, KeyWatchSink sink) {
+        throw new UnsupportedOperationException("keys can't be watched");
+    }
+
+    /** The Raft term as far as this node knows. Cheaper than {@link #status}. */
+    public long term() {
+        return node.term();
+    }
+
+    public KeyStatus status() {
+        State state = node.state();
+        KeySpace space = state.keys().space(namespace);
+        return new KeyStatus(
+                Math.max(state.revision(), told.get()),
+                node.term(),
+                node.appliedIndex(),
+                node.leader(),
+                space == null ? 0 : space.bytes(),
+                node.isFull());
+    }
+
+    // ---- from the engine
+
+    /** Creates the namespace as soon as there is a leader. */
+    public void start() {
+        keeper.start();
+    }
+
+    /** The node has applied an entry or a snapshot. */
+    public void applied(State state) {
+        if (state.timeMillis() != clock.timeMillis) {
+            clock = new Clock(state.timeMillis(), scheduler.nanoTime());
+        }
+        keeper.applied(state);
+    }
+
+    /** The node has learned of a leader, or has lost it. */
+    public void leaderIsKnown(boolean isKnown) {}
+
+    public void close() {
+        keeper.close();
+    }
+
+    static Request request(KeyCommand command) {
+        return new Request(0, 0, 0, List.of(), "", command);
+    }
+
+    /** An estimate of the cluster's time, which only the leader has. A quiet cluster writes no entries. */
+    private long timeMillis() {
+        Clock latest = clock;
+        return latest.timeMillis + TimeUnit.NANOSECONDS.toMillis(scheduler.nanoTime() - latest.atNanos);
+    }
+
+    /** A call, from its arrival over any number of attempts without effect to its answer. */
+    private abstract class Call extends CallDeadlines.Call implements Answer.Sink {
+        private final KeyCaller caller;
+        private final Consumer<Result> answer;
+        private long againMillis = AGAIN_MILLIS_MIN;
+        /** Why the call waits for its next attempt; null while an attempt is under way. */
+        private @Nullable Refused waitsBecause;
+
+        Call(KeyCaller caller, Consumer<Result> answer) {
+            this.caller = caller;
+            this.answer = answer;
+        }
+
+        abstract void send();
+
+        final void begin() {
+            deadlines.begin(this);
+            if (lacksLeader()) {
+                end(noLeader());
+            } else {
+                send();
+            }
+        }
+
+        private boolean lacksLeader() {
+            return caller.needsLeader() && node.leader().isEmpty();
+        }
+
+        @Override
+        public final boolean isWanted() {
+            return isOpen();
+        }
+
+        @Override
+        public final void answer(Answer answered) {
+            if (answered.result() instanceof Refused refused) {
+                refused(refused, answered.notProposed());
+                return;
+            }
+            if (answered.result() instanceof Result.Keyed keyed) {
+                told.note(keyed.revision());
+            }
+            end(answered.result());
+        }
+
+        private void refused(Refused refused, boolean hadNoEffect) {
+            switch (refused.code()) {
+                case UNAVAILABLE, RATE_LIMITED -> {
+                    if (!hadNoEffect) {
+                        end(new Refused(ErrorCode.TIMEOUT, refused.message()));
+                    } else if (lacksLeader()) {
+                        end(noLeader());
+                    } else {
+                        sendLater(node.leader().isEmpty() ? noLeader() : refused);
+                    }
+                }
+                case NO_SUCH_NAMESPACE -> {
+                    Refused obstacle = keeper.obstacle();
+                    if (obstacle == null) {
+                        sendLater(new Refused(
+                                ErrorCode.UNAVAILABLE, "the namespace " + namespace + " is being created; try again"));
+                    } else {
+                        end(explained(obstacle));
+                    }
+                }
+                default -> end(explained(refused));
+            }
+        }
+
+        private synchronized void sendLater(Refused why) {
+            waitsBecause = why;
+            scheduler.schedule(againMillis, () -> {
+                if (mayTryAgain()) {
+                    send();
+                }
+            });
+            againMillis = Math.min(2 * againMillis, AGAIN_MILLIS_MAX);
+        }
+
+        /** Shares a lock with {@link #timedOut}: a write must not be sent after its client was told that it had no effect. */
+        private synchronized boolean mayTryAgain() {
+            if (!isOpen()) {
+                return false;
+            }
+            waitsBecause = null;
+            return true;
+        }
+
+        @Override
+        final void timedOut() {
+            Refused why;
+            synchronized (this) {
+                why = waitsBecause;
+            }
+            answer.accept(
+                    why != null ? why : new Refused(ErrorCode.TIMEOUT, "no answer within " + CALL_MILLIS_MAX + " ms"));
+        }
+
+        private void end(Result result) {
+            if (deadlines.end(this)) {
+                answer.accept(result);
+            }
+        }
+    }
+
+    private static Refused noLeader() {
+        return new Refused(ErrorCode.UNAVAILABLE, NO_LEADER);
+    }
+
+    /** A leader of an earlier release says only that it can't read the command. */
+    private Refused explained(Refused refused) {
+        int level = node.state().level();
+        if (refused.code() != ErrorCode.UNSUPPORTED || level >= FeatureLevel.TWELFTH || !node.hasCaughtUp()) {
+            return refused;
+        }
+        return new Refused(
+                ErrorCode.UNSUPPORTED,
+                "keys need feature level " + FeatureLevel.TWELFTH + ", and the cluster is at " + level
+                        + ": upgrade all nodes, then run \"whatnot admin level " + FeatureLevel.TWELFTH + "\"");
+    }
+}

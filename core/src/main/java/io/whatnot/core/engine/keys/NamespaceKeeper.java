@@ -1,0 +1,83 @@
+package io.whatnot.core.engine.keys;
+
+import io.whatnot.core.engine.Answer;
+import io.whatnot.core.engine.ingress.DirectCalls;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.KeyCommand;
+import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.state.State;
+import io.whatnot.core.time.Scheduler;
+import io.whatnot.core.wire.Peer;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the key namespace when the node starts, and again after it was dropped or lost. */
+final class NamespaceKeeper {
+    private static final long SOON_MILLIS = 100;
+    private static final long LATER_MILLIS = 1_000;
+
+    private final String namespace;
+    private final Supplier<State> state;
+    private final DirectCalls calls;
+    private final Scheduler scheduler;
+    private final AtomicBoolean isCreating = new AtomicBoolean();
+    private volatile @Nullable Refused obstacle;
+    private volatile boolean closed;
+
+    NamespaceKeeper(String namespace, Supplier<State> state, DirectCalls calls, Scheduler scheduler) {
+        this.namespace = namespace;
+        this.state = state;
+        this.calls = calls;
+        this.scheduler = scheduler;
+    }
+
+    /** Sends the command even if the namespace exists, because its entry also tells this node the cluster's time. */
+    void start() {
+        if (isCreating.compareAndSet(false, true)) {
+            scheduler.schedule(0, this::create);
+        }
+    }
+
+    void applied(State now) {
+        if (!now.elements().hasNamespace(namespace)) {
+            start();
+        }
+    }
+
+    /** Why the namespace can't be created, if waiting for a moment will not help; otherwise null. */
+    @Nullable
+    Refused obstacle() {
+        return obstacle;
+    }
+
+    void close() {
+        closed = true;
+    }
+
+    private void create() {
+        if (!closed) {
+            calls.submit(KeyService.request(new KeyCommand.Create(namespace)), Peer.HERE, 0, this::answered);
+        }
+    }
+
+    private void answered(Answer answer) {
+        if (answer.result() instanceof Refused refused) {
+            boolean passes = refused.code() == ErrorCode.UNAVAILABLE || refused.code() == ErrorCode.RATE_LIMITED;
+            obstacle = passes ? null : refused;
+            // If the name is taken, there is no use in asking again until that namespace is dropped.
+            if (passes || answer.notProposed() || !state.get().elements().hasNamespace(namespace)) {
+                scheduler.schedule(passes ? SOON_MILLIS : LATER_MILLIS, this::create);
+                return;
+            }
+        } else {
+            obstacle = null;
+        }
+        scheduler.schedule(
+                SOON_MILLIS,
+                () -> { // a follower gets the answer before it has applied the entry
+                    isCreating.set(false);
+                    applied(state.get());
+                });
+    }
+}
