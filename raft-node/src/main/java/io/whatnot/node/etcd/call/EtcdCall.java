@@ -33,6 +33,17 @@ public interface EtcdCall extends Executor {
     /** Sends the only or last reply, and ends the call with success. */
     void reply(Message reply);
 
+    /** The same for a reply that is encoded already. */
+    void reply(ByteString encodedReply);
+
+    /**
+     * The same for a large reply, whose memory the method accounts for. A client that does not read it loses its
+     * connection after some seconds.
+     *
+     * @param gone runs once, on any thread, when the bytes have left the process or were dropped
+     */
+    void reply(ByteString encodedReply, Runnable gone);
+
     void send(Message reply);
 
     /** Sends a reply that is encoded already. The bytes are not copied before they are written, so they may be a rope. */
