@@ -5,6 +5,8 @@ import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.KeyCommand;
+import io.whatnot.core.model.KeyResult;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Result;
@@ -68,7 +70,9 @@ public final class AuditTrail {
         int first = applied.results().size() - applied.senders().size();
         for (int i = first; i < applied.results().size(); i++) {
             Command command = entry.requests().get(i).command();
-            if (command instanceof SessionCommand.Heartbeat || command instanceof LeaseCommand.Renew) {
+            if (command instanceof SessionCommand.Heartbeat
+                    || command instanceof LeaseCommand.Renew
+                    || command instanceof KeyCommand.KeepAlive) {
                 continue;
             }
             Applied.Sender sender = applied.senders().get(i - first);
@@ -102,7 +106,11 @@ public final class AuditTrail {
     }
 
     private static AuditRecord record(Actor actor, long revision, Command command, Result result) {
-        String action = command.getClass().getSimpleName();
+        String action = (command instanceof KeyCommand ? "Key" : "")
+                + command.getClass().getSimpleName();
+        if (result instanceof Result.Keyed keyed && keyed.result() instanceof KeyResult.Problem problem) {
+            return cut(new AuditRecord(actor, revision, action, command.toString(), problem.name(), ""));
+        }
         if (result instanceof Refused refused) {
             return cut(new AuditRecord(
                     actor, revision, action, command.toString(), refused.code().name(), refused.message()));

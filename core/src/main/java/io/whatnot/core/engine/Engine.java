@@ -39,6 +39,8 @@ import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.Settings;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.UnsupportedLevelException;
+import io.whatnot.core.state.keys.KeySpace;
+import io.whatnot.core.state.keys.Keys;
 import io.whatnot.core.time.ProcessUsage;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.ClusterId;
@@ -329,6 +331,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         for (String namespace : state.elements().namespaces()) {
             elements += state.elements().count(namespace);
         }
+        countKeys(state.keys(), status);
         Runtime jvm = Runtime.getRuntime();
         ProcessUsage usage = ProcessUsage.now();
         usage.cpuNanos().ifPresent(nanos -> status.putCounters("process_cpu_micros", nanos / 1000));
@@ -342,6 +345,20 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 .putCounters("watch_revisions_behind", watchHub.revisionsBehind())
                 .putCounters("heap_bytes", jvm.totalMemory() - jvm.freeMemory())
                 .putCounters("heap_bytes_max", jvm.maxMemory());
+    }
+
+    private static void countKeys(Keys keys, V1.StatusReply.Builder status) {
+        if (!keys.spaces().isEmpty()) {
+            status.putCounters(
+                            "keys",
+                            keys.spaces().stream().mapToLong(KeySpace::size).sum())
+                    .putCounters(
+                            "key_leases",
+                            keys.spaces().stream()
+                                    .mapToLong(space -> space.leases().size())
+                                    .sum())
+                    .putCounters("key_history_bytes", keys.historyBytes());
+        }
     }
 
     /** The cluster time: exact on the leader, and that of the last applied entry on other nodes. */
@@ -655,7 +672,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         @Override
         public boolean isFull() {
             State state = machine.state();
-            return state.bytes() >= state.settings().stateBytesMax() || !memory.allHaveRoomForElements(state);
+            return state.isFull() || !memory.allHaveRoomForElements(state);
         }
 
         @Override

@@ -147,6 +147,9 @@ public final class NamespaceStateMachine {
         if (before != null) {
             return before.actor();
         }
+        if (request.command() instanceof KeyCommand key) {
+            return new Actor("", 0, key.user(), "");
+        }
         return request.command() instanceof SessionCommand.Open open
                 ? new Actor(open.name(), 0, open.user(), "")
                 : Actor.CLUSTER;

@@ -4,23 +4,34 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.AuditRecord;
+import io.whatnot.core.model.ClusterCommand;
+import io.whatnot.core.model.Command;
 import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.Key;
+import io.whatnot.core.model.KeyCommand;
+import io.whatnot.core.model.KeyOperation;
 import io.whatnot.core.model.LeaseCommand;
+import io.whatnot.core.model.Permission;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.Role;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.model.Target;
+import io.whatnot.core.model.TokenKey;
 import io.whatnot.core.model.User;
+import io.whatnot.core.model.Value;
 import io.whatnot.core.state.Applied;
 import io.whatnot.core.state.Client;
 import io.whatnot.core.state.Machine;
+import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.access.Access;
 import io.whatnot.core.state.map.Edit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What can't be written down in time takes a bounded amount of memory, and the gap shows. */
@@ -58,6 +69,30 @@ class AuditTrailTest {
         assertThat(records)
                 .hasSize(2)
                 .allSatisfy(record -> assertThat(record.toString().length()).isLessThan(2_000));
+    }
+
+    @Test
+    void aChangeOfKeysNamesItsUserAndKeyButNoValueAndAKeepAliveIsLeftOut() {
+        NamespaceStateMachine machine = new NamespaceStateMachine();
+        machine.apply(entry(
+                new KeyCommand.Create("etcd"),
+                new ClusterCommand.BeginAccess(
+                        List.of(new Role(Role.ADMINISTRATOR, List.of(Permission.EVERYTHING))),
+                        List.of(new User("ann", List.of(Role.ADMINISTRATOR), null)),
+                        TokenKey.random())));
+        Entry entry = entry(
+                new KeyCommand.Write("etcd", "ann", KeyOperation.Put.of(Key.of("/a"), Value.of("secret"), 9)),
+                new KeyCommand.KeepAlive("etcd", "ann", 9));
+
+        trail.applied(entry, machine.apply(entry), machine.state().access());
+        executor.runAll();
+
+        assertThat(records).singleElement().satisfies(record -> {
+            assertThat(record.action()).isEqualTo("KeyWrite");
+            assertThat(record.outcome()).isEqualTo("NO_SUCH_LEASE");
+            assertThat(record.details()).contains("/a").doesNotContain("secret");
+            assertThat(record.actor().user()).isEqualTo("ann");
+        });
     }
 
     @Test
@@ -134,6 +169,15 @@ class AuditTrailTest {
         boolean isWhole = trail.applied(entry, applied, access);
         executor.runAll();
         return isWhole;
+    }
+
+    private static Entry entry(Command... commands) {
+        return new Entry(
+                1,
+                Stream.of(commands)
+                        .map(command -> new Request(0, 0, 0, List.of(), "", command))
+                        .toList(),
+                FeatureLevel.NEWEST);
     }
 
     private void assertLeftOut(int count) {

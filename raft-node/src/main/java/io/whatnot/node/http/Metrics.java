@@ -90,6 +90,12 @@ final class Metrics implements AutoCloseable {
                     "whatnot_watch_lag_revisions",
                     "watch_revisions_behind",
                     "Revisions that the node has not sent yet to its slowest watch"),
+            counted("whatnot_keys", "keys", "Keys of etcd's clients"),
+            counted("whatnot_key_leases", "key_leases", "Leases of etcd's clients"),
+            counted(
+                    "whatnot_key_history_bytes",
+                    "key_history_bytes",
+                    "Memory that the history of keys uses, approximately"),
             counted("whatnot_log_bytes", "log_bytes", "Size of the Raft log in bytes, approximately"),
             counted("whatnot_log_entries", "log_entries", "Entries in the Raft log"));
 

@@ -127,8 +127,8 @@ public final class MemoryLimit {
             if (!addsElements && memory.isKnown()) {
                 most += most / 4 + RESERVE_BYTES;
             }
-            if (memory.isKnown() && state.bytes() >= most) {
-                return refusal("the state takes " + mebibytes(state.bytes()) + ", and no more than " + mebibytes(most)
+            if (memory.isKnown() && bytes(state) >= most) {
+                return refusal("the state takes " + mebibytes(bytes(state)) + ", and no more than " + mebibytes(most)
                         + " fit into the heap of " + node.node());
             }
             if (memory.usedPercent() >= (addsElements ? ELEMENTS_PERCENT : ALL_PERCENT)) {
@@ -149,7 +149,12 @@ public final class MemoryLimit {
     }
 
     private static boolean hasRoomForElements(Memory memory, State state) {
-        return state.bytes() < memory.stateBytesMax() && memory.usedPercent() < ELEMENTS_PERCENT;
+        return bytes(state) < memory.stateBytesMax() && memory.usedPercent() < ELEMENTS_PERCENT;
+    }
+
+    /** The history of keys does not count: deleting would not make room if it did. It has a bound of its own. */
+    private static long bytes(State state) {
+        return state.bytes() - state.keys().historyBytes();
     }
 
     private static Refused refusal(String why) {
