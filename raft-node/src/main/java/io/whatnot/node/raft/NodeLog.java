@@ -15,6 +15,14 @@ public interface NodeLog extends ReplicatedLog {
     /** All known members. */
     List<Listed> members();
 
+    /** Tells the other members where etcd's clients reach this node, and begins to ask for their URLs. */
+    default void advertiseEtcd(String url) {}
+
+    /** Where etcd's clients reach the member with this Raft endpoint; empty if it has no such port, or has not said so. */
+    default String etcdUrl(String raft) {
+        return "";
+    }
+
     /** The size of the log and the counters of snapshots, for the node's status. */
     Map<String, Long> counters();
 

@@ -249,6 +249,16 @@ public final class RaftLog implements NodeLog {
     }
 
     @Override
+    public void advertiseEtcd(String url) {
+        parts.members().etcdUrls().advertise(url);
+    }
+
+    @Override
+    public String etcdUrl(String raft) {
+        return parts.members().etcdUrls().of(raft);
+    }
+
+    @Override
     public Map<String, Long> counters() {
         return replica.counters();
     }

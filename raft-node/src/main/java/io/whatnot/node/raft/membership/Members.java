@@ -93,6 +93,8 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
     /** The identity problems that were already logged, so that each is logged once. */
     private final Set<String> strange = ConcurrentHashMap.newKeySet();
 
+    private final EtcdUrls etcdUrls;
+
     private int leaderless;
     private int joinRounds;
     /** The sender of the last WhoRequest. It may be the only live member that a joining node knows. */
@@ -120,6 +122,11 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
         this.scheduler = scheduler;
         this.fatal = fatal;
         this.here = here;
+        this.etcdUrls = new EtcdUrls(self.raft(), this::others, this::ask, scheduler);
+    }
+
+    public EtcdUrls etcdUrls() {
+        return etcdUrls;
     }
 
     /** Returns the sender of the last WhoRequest, or an empty list. Only members of a cluster send this request. */
@@ -175,6 +182,7 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
 
     public void close() {
         closed = true;
+        etcdUrls.close();
     }
 
     // ---- known members
@@ -254,7 +262,10 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
 
     /** Retries, because a node that has just restarted may be unreachable until the channel reconnects. */
     private void ask(String raft, int time, CompletableFuture<WhoResponse> asked) {
-        WhoRequest request = WhoRequest.newBuilder().setNode(self.raft()).build();
+        WhoRequest request = WhoRequest.newBuilder()
+                .setNode(self.raft())
+                .setEtcdUrl(etcdUrls.own())
+                .build();
         try {
             client.invokeAsync(
                     PeerIds.of(raft).getEndpoint(),
@@ -276,6 +287,7 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
         if (response instanceof WhoResponse who) {
             String wrong = wrong(raft, who);
             if (wrong == null) {
+                etcdUrls.heard(raft, who.getEtcdUrl());
                 asked.complete(who);
             } else {
                 if (strange.size() < KNOWN_MAX && strange.add(wrong)) {
@@ -430,11 +442,13 @@ public final class Members implements RpcProcessor<WhoRequest>, Autopilot.Peers 
     @Override
     public void handleRequest(RpcContext context, WhoRequest request) {
         asker = request.getNode();
+        etcdUrls.heard(request.getNode(), request.getEtcdUrl());
         RaftMetadata known = metadata.metadata();
         context.sendResponse(WhoResponse.newBuilder()
                 .setName(self.name())
                 .setRaft(self.raft())
                 .setClient(self.client())
+                .setEtcdUrl(etcdUrls.own())
                 .setJoined(known.membership().joined())
                 .setCounted(known.membership().counted())
                 .setAmnesiac(here.hasLostState())
