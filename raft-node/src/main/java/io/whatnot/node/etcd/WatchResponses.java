@@ -1,0 +1,133 @@
+package io.whatnot.node.etcd;
+
+import com.google.protobuf.ByteString;
+import io.whatnot.core.engine.keys.KeyWatchRequest;
+import io.whatnot.core.engine.keys.KeyWatchSink;
+import io.whatnot.core.engine.keys.SharedChange;
+import io.whatnot.core.model.KeyChange;
+import io.whatnot.core.model.Result.Refused;
+import io.whatnot.node.etcd.call.EtcdCall;
+import io.whatnot.node.etcd.v3.WatchResponse;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Turns what a stream of watches delivers into etcd's responses. The fields of a protobuf message can be joined, so a
+ * response is a few bytes of its own, followed by events that all watches share.
+ */
+final class WatchResponses implements KeyWatchSink {
+    /** For a watch that allows fragments, a response of several events stays below this size, as with etcd. */
+    static final int FRAGMENT_BYTES_MAX = 2 << 20;
+
+    /** The id in the answer to a rejected watch. */
+    private static final long NO_WATCH = -1;
+
+    /** The most bytes of a response besides its events. */
+    private static final int HEAD_BYTES_MAX = 64;
+
+    private final EtcdCall call;
+    private final Headers headers;
+    private final Runnable answered;
+    private final Runnable watchEnded;
+
+    /**
+     * @param answered runs on the call's thread after a watch was created or rejected
+     * @param watchEnded runs on the call's thread after a watch was rejected or has ended
+     */
+    WatchResponses(EtcdCall call, Headers headers, Runnable answered, Runnable watchEnded) {
+        this.call = call;
+        this.headers = headers;
+        this.answered = answered;
+        this.watchEnded = watchEnded;
+    }
+
+    @Override
+    public boolean hasRoom() {
+        return call.hasRoom();
+    }
+
+    @Override
+    public void created(long id, long revision) {
+        call.send(response(id, revision).setCreated(true).build());
+        call.execute(answered);
+    }
+
+    @Override
+    public void rejected(Rejection why, String message, long revision) {
+        String reason = switch (why) {
+            case DUPLICATE_ID -> "mvcc: duplicate watch ID provided on the WatchStream";
+            case EMPTY_RANGE -> "mvcc: watcher range is empty";
+            case PERMISSION_DENIED ->
+                "rpc error: code = PermissionDenied desc = " + EtcdErrors.PERMISSION_DENIED.text();
+            case TOO_MANY -> message;
+        };
+        call.send(response(NO_WATCH, revision)
+                .setCreated(true)
+                .setCanceled(true)
+                .setCancelReason(reason)
+                .build());
+        call.execute(answered);
+        call.execute(watchEnded);
+    }
+
+    @Override
+    public void changed(long id, KeyWatchRequest request, List<SharedChange> changes, long revision) {
+        List<ByteString> events = new ArrayList<>(changes.size());
+        long bytes = HEAD_BYTES_MAX;
+        for (SharedChange change : changes) {
+            ByteString event = change.encoded(request.wantsPrevious(), WatchResponses::encode);
+            if (request.allowsFragments() && !events.isEmpty() && bytes + event.size() >= FRAGMENT_BYTES_MAX) {
+                send(id, revision, events, true);
+                events.clear();
+                bytes = HEAD_BYTES_MAX;
+            }
+            events.add(event);
+            bytes += event.size();
+        }
+        send(id, revision, events, false);
+    }
+
+    /** Encodes a change as one item of a response's events, with its tag and length. */
+    private static ByteString encode(KeyChange change, boolean withPrevious) {
+        Fields.Layout<KeyChange> event = withPrevious ? Layouts::eventWithPrevious : Layouts::event;
+        return Fields.encode((same, fields) -> fields.message(WatchResponse.EVENTS_FIELD_NUMBER, event, same), change);
+    }
+
+    private void send(long id, long revision, List<ByteString> events, boolean isFragment) {
+        ByteString head = response(id, revision).setFragment(isFragment).build().toByteString();
+        call.send(head.concat(ByteString.copyFrom(events))); // joins without copying
+    }
+
+    @Override
+    public void progress(long id, long revision) {
+        call.send(response(id, revision).build());
+    }
+
+    @Override
+    public void compacted(long id, long oldestRevision) {
+        call.send(response(id, 0)
+                .setCanceled(true)
+                .setCompactRevision(oldestRevision)
+                .build());
+        call.execute(watchEnded);
+    }
+
+    @Override
+    public void cancelled(long id, String reason, long revision) {
+        call.send(
+                response(id, revision).setCanceled(true).setCancelReason(reason).build());
+        call.execute(watchEnded);
+    }
+
+    @Override
+    public void flush() {} // the transport flushes by itself
+
+    @Override
+    public void ended(Refused why) {
+        call.fail(EtcdErrors.of(why));
+    }
+
+    private WatchResponse.Builder response(long id, long revision) {
+        return WatchResponse.newBuilder().setHeader(headers.at(revision)).setWatchId(id);
+    }
+}

@@ -1,0 +1,65 @@
+package io.whatnot.node.etcd;
+
+import static io.whatnot.node.etcd.TestNode.all;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whatnot.core.engine.HeapBudget;
+import io.whatnot.node.etcd.call.EtcdError;
+import io.whatnot.node.etcd.v3.RangeResponse;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class LargeRepliesTest {
+    /** Large replies get a sixteenth of the heap: 256 KiB. */
+    private final TestNode node = new TestNode(new HeapBudget(4 << 20));
+
+    private void fill(int keys, int valueBytes) {
+        for (int key = 0; key < keys; key++) {
+            node.put("k" + key, "x".repeat(valueBytes));
+        }
+    }
+
+    @Test
+    void anAnswerAboveTheBoundIsRefusedAndCanBeReadInPages() {
+        fill(3, 100_000);
+        TestCall json = node.open("KV/Range");
+        json.isJson = true;
+
+        assertThat(node.call("KV/Range", all()).failure())
+                .matches("RESOURCE_EXHAUSTED the answer has 300\\d{3} bytes, .* at most 262144 .*`limit`.*");
+        assertThat(json.request(all().setLimit(1)).failure()).contains("at most 65536 for an answer in JSON");
+        assertThat(node.range(all().setLimit(2)).getKvsCount()).isEqualTo(2);
+    }
+
+    @Test
+    void aReplyWaitsUntilEarlierOnesHaveLeftAndSmallOnesDoNot() {
+        fill(2, 100_000);
+        TestCall first = node.call("KV/Range", all());
+        TestCall second = node.call("KV/Range", all());
+        TestCall third = node.call("KV/Range", all());
+        assertThat(first.isOpen()).isFalse();
+        assertThat(second.isOpen()).isTrue();
+        assertThat(node.range(all().setKeysOnly(true)).getKvsCount()).isEqualTo(2);
+
+        first.gone.run();
+        node.pass(LargeReplies.WAIT_MILLIS_MAX);
+        assertThat(second.answer(RangeResponse.parser()).getKvsCount()).isEqualTo(2);
+        assertThat(third.error).isEqualTo(EtcdErrors.TIMED_OUT);
+
+        second.gone.run();
+        assertThat(node.range(all()).getKvsCount()).isEqualTo(2);
+    }
+
+    @Test
+    void waitingRepliesAreBoundedByTheirKeys() {
+        fill(128, 1_500);
+        node.range(all());
+
+        List<TestCall> calls =
+                Stream.generate(() -> node.call("KV/Range", all())).limit(40).toList();
+
+        assertThat(calls.subList(0, 32)).allMatch(TestCall::isOpen);
+        assertThat(calls.subList(32, 40)).allMatch(call -> EtcdError.TOO_MANY_REQUESTS.equals(call.error));
+    }
+}
