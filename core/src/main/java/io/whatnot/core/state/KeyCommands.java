@@ -72,7 +72,7 @@ final class KeyCommands {
         if (space.lease(grant.lease()) != null) {
             return Problem.LEASE_EXISTS;
         }
-        state.noteTtl(KeyLeases.recoveryMillis(grant.ttlSeconds()));
+        state.noteTtl(KeyLease.recoveryMillis(grant.ttlSeconds()));
         return startTtl(
                 step, space, grant.lease() != 0 ? grant.lease() : KeyLeases.newId(state, space), grant.ttlSeconds());
     }

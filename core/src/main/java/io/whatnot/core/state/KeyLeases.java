@@ -9,15 +9,7 @@ import java.util.Objects;
 
 /** Begins, prolongs and ends key leases, together with their deadlines. */
 final class KeyLeases {
-    /** The longest that a recovery waits for a key lease. Kubernetes has leases of over an hour, which guard nothing. */
-    private static final long RECOVERY_MILLIS_MAX = 60_000;
-
     private KeyLeases() {}
-
-    /** How long a recovery must wait for a key lease with this ttl. */
-    static long recoveryMillis(long ttlSeconds) {
-        return Math.min(ttlSeconds * 1_000, RECOVERY_MILLIS_MAX);
-    }
 
     /** Chooses a positive id that the cluster has never chosen, and that no client has taken. */
     static long newId(State state, KeySpace space) {

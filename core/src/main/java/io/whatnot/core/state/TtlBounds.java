@@ -9,7 +9,7 @@ import io.whatnot.core.state.session.Session;
  * How long clients may count on their sessions, and so on their leases, without hearing from the cluster. A cluster
  * that has lost its state must wait that long.
  *
- * @param longestMillis at least the ttl of every session. Each node stores it when it applies it, and the leader before
+ * @param longestMillis at least the ttl of every session, and what a recovery waits for key leases. Each node stores it when it applies it, and the leader before
  *     it confirms a session. So an election by all voters learns it
  * @param sharedMillis a ttl that all members are known to have stored. So any one of them knows it after a forced
  *     quorum. In an elastic cluster, a ttl that its record has. It is never above {@code longestMillis}
@@ -28,8 +28,8 @@ public record TtlBounds(long longestMillis, long sharedMillis) {
     }
 
     /**
-     * The bounds that the present sessions need, once all members have stored the longest ttl as of a revision. During a
-     * recovery they stay, because the state lacks sessions. Takes time in proportion to the number of sessions.
+     * The bounds that the present sessions and key leases need, once all members have stored the longest ttl as of a revision. During a
+     * recovery they stay, because the state lacks sessions. Takes time in proportion to their number.
      */
     public static TtlBounds settled(State state, long storedRevision) {
         if (state.level() < FeatureLevel.TWELFTH
@@ -38,7 +38,7 @@ public record TtlBounds(long longestMillis, long sharedMillis) {
                 || Revision.epochOf(storedRevision) != Revision.epochOf(state.revision)) {
             return of(state);
         }
-        long needed = USUAL_MILLIS;
+        long needed = Math.max(USUAL_MILLIS, State.roundedUpTtl(state.keys.recoveryMillis()));
         long stored = USUAL_MILLIS;
         for (OrderedMap.Entry<Long, Session> session : state.sessions.all()) {
             long ttl = State.roundedUpTtl(session.value().ttlMillis());

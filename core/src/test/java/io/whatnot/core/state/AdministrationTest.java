@@ -246,7 +246,7 @@ class AdministrationTest {
 
     @Test
     void everySettingCanBeSetToItsLeastAndToItsMost() {
-        done(operator.raiseLevel(FeatureLevel.RATE_LIMITS));
+        done(operator.raiseLevel(FeatureLevel.NEWEST));
         for (Setting setting : Setting.values()) {
             for (long value : new long[] {setting.min(), setting.max()}) {
                 done(operator.set(setting.text(), value));

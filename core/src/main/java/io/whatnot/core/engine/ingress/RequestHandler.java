@@ -140,7 +140,7 @@ public final class RequestHandler {
         } else if (peer.origin() == Origin.SECRET && SecretUser.isEndangeredBy(command)) {
             sink.answer(Answer.refusedBeforeTheLog(ErrorCode.INVALID_ARGUMENT, SecretUser.REFUSAL));
         } else if (ticker.term() != 0) {
-            propose(decoded, command instanceof SessionCommand session ? ttlSharing.guard(session, sink) : sink);
+            propose(decoded, ttlSharing.guard(command, sink));
         } else if (forwarded) {
             sink.answer(Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, "this node is no longer the leader"));
         } else if (!link.knowsLeader() && !log.waitsFor().isEmpty()) {

@@ -5,6 +5,8 @@ import io.whatnot.core.engine.RecordKeeper;
 import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.engine.ReplicatedLog.NodeLevel;
 import io.whatnot.core.model.ClusterCommand;
+import io.whatnot.core.model.Command;
+import io.whatnot.core.model.KeyCommand;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.SessionCommand;
@@ -82,8 +84,18 @@ public final class TtlSharing {
 
     // ---- answers
 
-    /** Returns the sink through which the answer to a command must go. */
-    public Answer.Sink guard(SessionCommand command, Answer.Sink sink) {
+    /**
+     * Returns the sink through which the answer to a command must go. A new key lease waits only for this node's disk:
+     * its client can't be told that less of the ttl is certain.
+     */
+    public Answer.Sink guard(Command command, Answer.Sink sink) {
+        if (command instanceof KeyCommand.Grant) {
+            return answer -> storedTtl.whenStored(() -> sink.answer(answer));
+        }
+        return command instanceof SessionCommand session ? guardSession(session, sink) : sink;
+    }
+
+    private Answer.Sink guardSession(SessionCommand command, Answer.Sink sink) {
         return answer -> {
             Result result = answer.result();
             if (result instanceof Result.Alive alive) {

@@ -141,7 +141,7 @@ public final class KeyHistory {
         }
     }
 
-    private static long bytes(KeyChange change) {
+    static long bytes(KeyChange change) {
         KeyRecord before = change.before();
         return CHANGE_BYTES + (before == null ? 0 : KeySpace.bytes(before));
     }

@@ -1,5 +1,6 @@
 package io.whatnot.core.state.keys;
 
+import io.whatnot.core.state.map.OrderedMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -40,6 +41,21 @@ public record Keys(List<KeySpace> spaces, long leasesNamed) {
             bytes += spaces.get(i).history().bytes();
         }
         return bytes;
+    }
+
+    /** How long a recovery must wait for the key leases. May look at all of them. */
+    public long recoveryMillis() {
+        long longest = 0;
+        for (KeySpace space : spaces) {
+            for (OrderedMap.Entry<Long, KeyLease> lease : space.leases()) {
+                longest =
+                        Math.max(longest, KeyLease.recoveryMillis(lease.value().ttlSeconds()));
+                if (longest == KeyLease.RECOVERY_MILLIS_MAX) {
+                    return longest;
+                }
+            }
+        }
+        return longest;
     }
 
     /** Adds a key namespace, or replaces the one with its name. */
