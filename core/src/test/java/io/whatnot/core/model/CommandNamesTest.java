@@ -35,6 +35,12 @@ final class CommandNamesTest {
             element_put Put
             element_register Register
             element_register_unique RegisterUnique
+            key_compact Compact
+            key_create Create
+            key_grant Grant
+            key_keep_alive KeepAlive
+            key_revoke Revoke
+            key_write Write
             lease_acquire Acquire
             lease_cancel Cancel
             lease_release Release

@@ -154,6 +154,19 @@ final class KeyServiceTest {
     }
 
     @Test
+    void aLeaseIsGrantedOnlyOnceTheDiskHasItsTtl() {
+        log.keepsNotes();
+        keys.write(PATIENT, new KeyCommand.Grant("etcd", "", 7, 30), answers::add);
+        log.commitAll();
+        assertThat(answers).isEmpty();
+
+        log.written();
+
+        assertThat(log.notes()).contains(32_768L);
+        assertThat(result(KeyResult.Alive.class).ttlSeconds()).isEqualTo(30);
+    }
+
+    @Test
     void theTimeLeftOfALeaseFallsWhileTheLogIsQuiet() {
         keys.write(PATIENT, new KeyCommand.Grant("etcd", "", 7, 60), granted -> {});
         log.commitAll();

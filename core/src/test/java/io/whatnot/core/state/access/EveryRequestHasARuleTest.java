@@ -10,6 +10,7 @@ import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.KeyCommand;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
@@ -48,6 +49,12 @@ class EveryRequestHasARuleTest {
             ElementCommand.Put denied adds
             ElementCommand.Register denied adds
             ElementCommand.RegisterUnique denied adds
+            KeyCommand.Compact denied
+            KeyCommand.Create adds
+            KeyCommand.Grant denied adds
+            KeyCommand.KeepAlive denied
+            KeyCommand.Revoke denied
+            KeyCommand.Write denied adds
             LeaseCommand.Acquire denied adds
             LeaseCommand.Cancel
             LeaseCommand.Release
@@ -127,6 +134,9 @@ class EveryRequestHasARuleTest {
     }
 
     private static Request ofNobody(Machine machine, Command command) {
+        if (command instanceof KeyCommand key) { // it names its own user, who has no role either
+            machine.send(new Request(0, 0, 0, List.of(), "", new KeyCommand.Create(key.namespace())));
+        }
         long session = command.needsSession() ? machine.openAs("nobody").session() : 0;
         boolean numbered = command.needsSession() && !(command instanceof SessionCommand.Heartbeat);
         return new Request(session, numbered ? 1_000_000 : 0, 0, List.of(), "", command);

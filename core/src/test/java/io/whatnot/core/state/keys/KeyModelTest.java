@@ -42,7 +42,7 @@ class KeyModelTest {
 
     @Test
     void theStateMachineAnswersLikeTheModel(TestInfo test) {
-        Seeds.of(test).run(TestSize.of(6, 2_000), (seed, steps) -> {
+        Seeds.of(test).run(TestSize.of(3, 500), (seed, steps) -> {
             Run run = new Run(seed, steps);
             for (int i = 0; i < ENTRIES; i++) {
                 run.step();

@@ -93,6 +93,7 @@ class OrderedMapTest {
         assertThat(map.containsKey(key)).isEqualTo(expected.containsKey(key));
         assertThat(map.rank(key)).isEqualTo(expected.headMap(key, false).size());
         assertThat(map.first()).isEqualTo(entry(expected.firstEntry()));
+        assertThat(map.last()).isEqualTo(entry(expected.lastEntry()));
         assertThat(map.higher(key)).isEqualTo(entry(expected.higherEntry(key)));
         assertThat(firstFew(map.iterator(key, true))).isEqualTo(firstFew(expected.tailMap(key, true)));
         assertThat(firstFew(map.iterator(key, false))).isEqualTo(firstFew(expected.tailMap(key, false)));
