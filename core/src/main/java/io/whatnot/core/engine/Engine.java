@@ -30,6 +30,7 @@ import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Request;
+import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Tracing;
 import io.whatnot.core.model.UnsupportedException;
 import io.whatnot.core.protocol.EntryCodec;
@@ -332,6 +333,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
             elements += state.elements().count(namespace);
         }
         countKeys(state.keys(), status);
+        KeyService service = keys;
         Runtime jvm = Runtime.getRuntime();
         ProcessUsage usage = ProcessUsage.now();
         usage.cpuNanos().ifPresent(nanos -> status.putCounters("process_cpu_micros", nanos / 1000));
@@ -341,6 +343,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 .putCounters("process_start_millis", ProcessUsage.startMillis())
                 .putCounters("commits", requests.commits().count())
                 .putCounters("commit_micros", requests.commits().sumMicros())
+                .putCounters("key_watches", service == null ? 0 : service.watchCount())
                 .putCounters("watches_behind", watchHub.behindCount())
                 .putCounters("watch_revisions_behind", watchHub.revisionsBehind())
                 .putCounters("heap_bytes", jvm.totalMemory() - jvm.freeMemory())
@@ -513,8 +516,12 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         observers.tell(Observer.READS, index, applied, reads, reads);
         KeyService service = keys;
         if (service != null) {
-            Runnable tell = () -> service.applied(state);
-            observers.tell(Observer.KEYS, index, applied, tell, tell);
+            observers.tell(
+                    Observer.KEYS,
+                    index,
+                    applied,
+                    () -> service.applied(state, applied),
+                    () -> service.restored(state));
         }
         observers.tell(Observer.DEADLINES, index, applied, deadlines, deadlines);
         observers.tell(Observer.LEADERSHIP, index, applied, activation::applied, activation::applied);
@@ -616,7 +623,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         observers.recover(Observer.WAITS, index, () -> waits.skippedTo(state, !hasCaughtUp()));
         observers.recover(Observer.PUSHES, index, () -> controlHub.restored(state));
         observers.recover(Observer.READS, index, () -> catchUp.applied(state));
-        observers.recover(Observer.KEYS, index, () -> withKeys(service -> service.applied(state)));
+        observers.recover(Observer.KEYS, index, () -> withKeys(service -> service.restored(state)));
         observers.recover(Observer.DEADLINES, index, () -> ticker.applied(RecoveryProgress.nextTickMillis(state)));
         observers.recover(Observer.LEADERSHIP, index, activation::applied);
         observers.recover(Observer.ACCESS, index, () -> accessGate.remember(state));
@@ -652,6 +659,16 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         @Override
         public boolean hasCaughtUp() {
             return Engine.this.hasCaughtUp();
+        }
+
+        @Override
+        public Result.@Nullable Refused obstacle() {
+            if (!hasCaughtUp()) {
+                return catchUp.refusal(0);
+            }
+            return accessGate.isClosed(machine.state())
+                    ? (Result.Refused) Answer.accessAwaited().result()
+                    : null;
         }
 
         @Override

@@ -54,6 +54,11 @@ public record HeapBudget(long heapBytes) {
         return Math.min(WAITING_BYTES_MAX, heapBytes / 32);
     }
 
+    /** The most bytes of the watches of keys. They come out of the share for connections. */
+    public long keyWatchBytes() {
+        return heapBytes / 16;
+    }
+
     /** The most bytes that all clients together may leave unread. */
     public long unreadBytes() {
         return heapBytes / 16;

@@ -22,6 +22,7 @@ public final class SerialExecutor implements Executor {
     private static final Object RUNNING = new Object();
 
     private final Executor executor;
+    private final int turnTasks;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
     /** The turn that is submitted but not yet started, or {@link #RUNNING}, or null if there is none. */
@@ -29,7 +30,13 @@ public final class SerialExecutor implements Executor {
 
     /** Creates a serial executor on top of the given executor. */
     public SerialExecutor(Executor executor) {
+        this(executor, TURN_TASKS);
+    }
+
+    /** The same for long tasks: a turn yields the thread after {@code turnTasks} of them. */
+    public SerialExecutor(Executor executor, int turnTasks) {
         this.executor = executor;
+        this.turnTasks = turnTasks;
     }
 
     /** How many tasks wait or run. */
@@ -65,7 +72,7 @@ public final class SerialExecutor implements Executor {
                 return;
             }
             try {
-                for (int i = 0; i < TURN_TASKS && !tasks.isEmpty(); i++) {
+                for (int i = 0; i < turnTasks && !tasks.isEmpty(); i++) {
                     SerialExecutor.this.run(tasks.remove());
                 }
             } finally {

@@ -85,6 +85,7 @@ final class Metrics implements AutoCloseable {
                     "Streams from clients and followers to this node",
                     V1.StatusReply::getConnections),
             new Gauge("whatnot_watches", "Watches at this node", V1.StatusReply::getWatches),
+            counted("whatnot_key_watches", "key_watches", "Watches of etcd's clients on this node"),
             counted("whatnot_watches_behind", "watches_behind", "Watches with clients that read events too slowly"),
             counted(
                     "whatnot_watch_lag_revisions",

@@ -1,6 +1,7 @@
 package io.whatnot.core.engine.keys;
 
 import io.whatnot.core.engine.Answer;
+import io.whatnot.core.engine.HeapBudget;
 import io.whatnot.core.engine.ingress.DirectCalls;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
@@ -9,6 +10,7 @@ import io.whatnot.core.model.KeyQuery;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.state.Applied;
 import io.whatnot.core.state.KeyQueries;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.keys.KeySpace;
@@ -43,6 +45,10 @@ public final class KeyService {
         /** Whether the node has applied all entries that were committed when it started. */
         boolean hasCaughtUp();
 
+        /** Why the node must not show its state to clients now; null if it may. */
+        @Nullable
+        Refused obstacle();
+
         /** The leader's endpoint; empty if none is known. */
         String leader();
 
@@ -66,6 +72,7 @@ public final class KeyService {
     private final CallDeadlines deadlines;
     private final NamespaceKeeper keeper;
     private final ToldRevision told = new ToldRevision();
+    private final KeyWatchHub hub;
     private volatile Clock clock;
 
     /**
@@ -73,7 +80,6 @@ public final class KeyService {
      *
      * @param watches where watchers are served
      */
-    @SuppressWarnings("UnusedVariable")
     public KeyService(String namespace, Node node, DirectCalls calls, Scheduler scheduler, Executor watches) {
         this.namespace = new KeyCommand.Create(namespace).namespace(); // checks the name
         this.node = node;
@@ -81,6 +87,15 @@ public final class KeyService {
         this.scheduler = scheduler;
         this.deadlines = new CallDeadlines(scheduler, CALL_MILLIS_MAX);
         this.keeper = new NamespaceKeeper(namespace, node::state, calls, scheduler);
+        this.hub = new KeyWatchHub(
+                namespace,
+                node::state,
+                told,
+                this::obstacleToWatches,
+                scheduler,
+                watches,
+                node.electionTimeoutMillis(),
+                HeapBudget.own().keyWatchBytes());
         this.clock = new Clock(node.state().timeMillis(), scheduler.nanoTime());
     }
 
@@ -117,7 +132,12 @@ public final class KeyService {
 
     /** Opens a stream of watches. */
     public KeyWatchStream watch(KeyCaller caller, KeyWatchSink sink) {
-        throw new UnsupportedOperationException("keys can't be watched");
+        return hub.open(caller, sink);
+    }
+
+    /** The number of watches on this node. */
+    public int watchCount() {
+        return hub.watchCount();
     }
 
     /** The Raft term as far as this node knows. Cheaper than {@link #status}. */
@@ -144,8 +164,19 @@ public final class KeyService {
         keeper.start();
     }
 
-    /** The node has applied an entry or a snapshot. */
-    public void applied(State state) {
+    /** The node has applied an entry. */
+    public void applied(State state, Applied applied) {
+        hub.applied(state, applied);
+        reached(state);
+    }
+
+    /** The node has a state whose entries it has not reported, such as a snapshot. */
+    public void restored(State state) {
+        hub.restored(state);
+        reached(state);
+    }
+
+    private void reached(State state) {
         if (state.timeMillis() != clock.timeMillis) {
             clock = new Clock(state.timeMillis(), scheduler.nanoTime());
         }
@@ -153,10 +184,19 @@ public final class KeyService {
     }
 
     /** The node has learned of a leader, or has lost it. */
-    public void leaderIsKnown(boolean isKnown) {}
+    public void leaderIsKnown(boolean isKnown) {
+        hub.leaderIsKnown(isKnown);
+    }
 
     public void close() {
         keeper.close();
+        hub.close();
+    }
+
+    private @Nullable Refused obstacleToWatches() {
+        Refused ofNode = node.obstacle();
+        Refused ofNamespace = node.state().keys().space(namespace) == null ? keeper.obstacle() : null;
+        return ofNode != null || ofNamespace == null ? ofNode : explained(ofNamespace);
     }
 
     static Request request(KeyCommand command) {
