@@ -25,6 +25,7 @@ final class OptionalLibraries {
                     config -> config.listenHttp() != null,
                     "Jackson 3",
                     "tools.jackson.core.JsonGenerator"),
+            new Need("listen.etcd", config -> config.etcd() != null, "Jackson 3", "tools.jackson.core.JsonGenerator"),
             new Need(
                     "access.auditLog",
                     config -> config.access() != null && config.access().auditLog() != null,

@@ -5,6 +5,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -16,6 +17,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.grpc.Status;
 import io.whatnot.core.annotation.Internal;
 import io.whatnot.core.engine.HeapBudget;
 import io.whatnot.core.engine.RecordKeeper;
@@ -53,6 +55,12 @@ class ArchitectureTest {
     private static final String HTTP = "io.whatnot.node.http..";
     private static final String CONFIG = "io.whatnot.node.config..";
     private static final String NET = "io.whatnot.node.net..";
+    private static final String[] ETCD_TRANSPORTS = {
+        "io.whatnot.node.etcd.connection",
+        "io.whatnot.node.etcd.grpc",
+        "io.whatnot.node.etcd.json",
+        "io.whatnot.node.etcd.port"
+    };
     private static final String JRAFT = "com.alipay..";
 
     /** What protoc writes. */
@@ -224,10 +232,22 @@ class ArchitectureTest {
     @Test
     void onlyTheTransportsKnowGrpcAndNetty() {
         noClasses()
-                .that(not(resideInAnyPackage(RPC, HTTP, NET, GENERATED, TRANSPORT)))
+                .that(not(resideInAnyPackage(RPC, HTTP, NET, GENERATED, TRANSPORT))
+                        .and(not(resideInAnyPackage(ETCD_TRANSPORTS))))
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("io.grpc..", "io.netty..")
+                        .and(not(type(Status.Code.class)))) // part of etcd's API, also in JSON
+                .check(CLASSES);
+    }
+
+    @Test
+    void theMethodsOfEtcdKnowNoTransport() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("io.whatnot.node.etcd", "io.whatnot.node.etcd.call")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.grpc..", "io.netty..")
+                .resideInAnyPackage(ETCD_TRANSPORTS)
                 .check(CLASSES);
     }
 

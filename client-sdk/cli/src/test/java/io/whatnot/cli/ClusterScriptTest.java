@@ -277,7 +277,8 @@ final class ClusterScriptTest {
     @Test
     void wrongUsageIsSaidAndStartsNothing() throws Exception {
         assertThat(cluster("up", "many"))
-                .isEqualTo(new Ran(FAILED, "up takes a number of nodes, --fresh and --secure, not \"many\".\n"));
+                .isEqualTo(
+                        new Ran(FAILED, "up takes a number of nodes, --fresh, --secure and --etcd, not \"many\".\n"));
         assertThat(cluster("up", "0")).isEqualTo(new Ran(FAILED, "A cluster has 1 to 9 nodes.\n"));
         assertThat(cluster("up", "10")).isEqualTo(new Ran(FAILED, "A cluster has 1 to 9 nodes.\n"));
         Ran unknown = cluster("explode");

@@ -97,6 +97,12 @@ final class Metrics implements AutoCloseable {
                     "whatnot_key_history_bytes",
                     "key_history_bytes",
                     "Memory that the history of keys uses, approximately"),
+            counted("whatnot_etcd_connections", "etcd_connections", "Connections of etcd's clients"),
+            counted("whatnot_etcd_open_calls", "etcd_open_calls", "Calls and streams of etcd's clients that are open"),
+            counted(
+                    "whatnot_etcd_buffered_bytes",
+                    "etcd_buffered_bytes",
+                    "Memory for the open calls and unread replies of etcd's clients"),
             counted("whatnot_log_bytes", "log_bytes", "Size of the Raft log in bytes, approximately"),
             counted("whatnot_log_entries", "log_entries", "Entries in the Raft log"));
 
@@ -118,6 +124,8 @@ final class Metrics implements AutoCloseable {
             Map.entry(
                     "connections_cut_off", "Connections that the node closed because the client did not read its data"),
             Map.entry("streams_broken", "Streams that the node closed because of invalid data"),
+            Map.entry("etcd_calls", "Calls of etcd's clients that the node has accepted"),
+            Map.entry("etcd_over_limit", "Calls and connections of etcd's clients that were over a limit"),
             Map.entry("snapshots", "Snapshots that the node has written"),
             Map.entry("watches_compacted", "Watches that were too far behind for the node's event history"),
             Map.entry("queue_log_left_out", "Entries that the node could not write to the queue log in time"),

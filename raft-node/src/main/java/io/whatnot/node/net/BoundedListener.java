@@ -4,6 +4,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
@@ -16,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +42,7 @@ public final class BoundedListener implements AutoCloseable {
     private final int connectionsMaxOfAddress;
     private final Runnable refused;
     private volatile @Nullable FailedHandshakes handshakes;
+    private volatile @Nullable Supplier<ChannelHandler> fronts;
     private final AtomicInteger connections = new AtomicInteger();
     private final Map<SocketAddress, Channel> channels = new ConcurrentHashMap<>();
     /** The number of connections from each address. */
@@ -59,6 +62,11 @@ public final class BoundedListener implements AutoCloseable {
      */
     public static BoundedListener forClients(int connectionsMax, Runnable refused) {
         return withOwnLoops("clients", Sockets.available(), connectionsMax, connectionsMax, refused);
+    }
+
+    /** The same for the server of etcd's clients. */
+    public static BoundedListener forEtcd(int connectionsMax, Runnable refused) {
+        return withOwnLoops("etcd", Sockets.available(), connectionsMax, connectionsMax, refused);
     }
 
     /** The same for the server of other nodes, which runs on the {@link PeerLoops}. */
@@ -114,6 +122,12 @@ public final class BoundedListener implements AutoCloseable {
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** The same, and each connection gets a handler in front of the one that starts gRPC. */
+    public NettyServerBuilder listen(NettyServerBuilder server, Supplier<ChannelHandler> front) {
+        fronts = front;
+        return listen(server);
     }
 
     /** A Netty server that uses this listener, for protocols other than gRPC. */
@@ -184,6 +198,10 @@ public final class BoundedListener implements AutoCloseable {
             public void channelRead(ChannelHandlerContext context, Object accepted) {
                 Channel channel = (Channel) accepted;
                 if (admits(channel)) {
+                    Supplier<ChannelHandler> front = fronts;
+                    if (front != null) {
+                        channel.pipeline().addLast(front.get());
+                    }
                     FailedHandshakes ofGrpc = handshakes;
                     if (ofGrpc != null) {
                         ofGrpc.watch(channel);

@@ -7,6 +7,7 @@ import io.whatnot.node.access.AccessTargets;
 import io.whatnot.node.config.ConfigException;
 import io.whatnot.node.config.ConfigReader;
 import io.whatnot.node.config.NodeConfig;
+import io.whatnot.node.etcd.json.JsonTargets;
 import io.whatnot.node.http.HttpTargets;
 import io.whatnot.node.raft.RaftTargets;
 import java.io.IOException;
@@ -32,6 +33,7 @@ public final class NodeTargets implements FuzzTargets {
         targets.put("web-token", AccessTargets::webToken);
         targets.put("configuration", NodeTargets::configuration);
         targets.put("endpoint", NodeTargets::endpoint);
+        targets.put("etcd-json", JsonTargets::body);
         targets.put("http", HttpTargets::http);
         targets.put("raft-message", RaftTargets::message);
         targets.put("raft-stream", RaftTargets::stream);
@@ -82,6 +84,12 @@ public final class NodeTargets implements FuzzTargets {
                 "--raft.snapshotBytes=" + config.snapshotBytes(),
                 "--raft.logBytesMax=" + config.logBytesMax(),
                 "--raft.digestEntries=" + config.digestEntries()));
+        NodeConfig.Etcd etcd = config.etcd();
+        if (etcd != null) {
+            flags.add("--listen.etcd=" + etcd.listen());
+            flags.add("--etcd.endpoint=" + etcd.url().replaceFirst("https?://", ""));
+            flags.add("--etcd.namespace=" + etcd.namespace());
+        }
         return ConfigReader.read(flags, Map.of());
     }
 

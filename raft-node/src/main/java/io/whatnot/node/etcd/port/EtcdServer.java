@@ -1,0 +1,106 @@
+package io.whatnot.node.etcd.port;
+
+import io.grpc.Server;
+import io.grpc.ServerCredentials;
+import io.grpc.TlsServerCredentials;
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.whatnot.node.etcd.call.EtcdMethod;
+import io.whatnot.node.etcd.connection.Connections;
+import io.whatnot.node.etcd.grpc.GrpcServer;
+import io.whatnot.node.etcd.json.JsonRoutes;
+import io.whatnot.node.net.BoundedListener;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Serves a table of methods at one address, by gRPC and as JSON. */
+final class EtcdServer implements AutoCloseable {
+    private static final long CLOSE_MILLIS = 300;
+    private static final long POLL_MILLIS = 5;
+
+    private final Connections connections;
+    private final BoundedListener listener;
+    private final Server server;
+
+    /**
+     * Begins to listen.
+     *
+     * @param listener is closed with this server, also if it can't start
+     */
+    EtcdServer(
+            InetSocketAddress address,
+            @Nullable SslContext tls,
+            BoundedListener listener,
+            Connections connections,
+            List<EtcdMethod<?>> methods,
+            JsonRoutes.About about)
+            throws IOException {
+        this.connections = connections;
+        this.listener = listener;
+        try {
+            JsonRoutes routes = new JsonRoutes(methods, about);
+            NettyServerBuilder builder =
+                    listener.listen(NettyServerBuilder.forAddress(address), () -> new Front(tls, connections, routes));
+            this.server = GrpcServer.build(builder, methods, connections).start();
+        } catch (IOException | RuntimeException e) {
+            listener.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Returns null without TLS. Clients of JSON offer HTTP/2 and HTTP/1.1, and those of gRPC only HTTP/2, so the server
+     * prefers HTTP/1.1. A required certificate is demanded for each call, because health checks need none.
+     */
+    static @Nullable SslContext tls(ServerCredentials credentials) throws IOException {
+        if (!(credentials instanceof TlsServerCredentials tls)) {
+            return null;
+        }
+        return SslContextBuilder.forServer(tls.getKeyManagers().get(0))
+                .trustManager(tls.getTrustManagers().get(0))
+                .clientAuth(ClientAuth.OPTIONAL)
+                .applicationProtocolConfig(new ApplicationProtocolConfig(
+                        Protocol.ALPN,
+                        SelectorFailureBehavior.NO_ADVERTISE,
+                        SelectedListenerFailureBehavior.ACCEPT,
+                        ApplicationProtocolNames.HTTP_1_1,
+                        ApplicationProtocolNames.HTTP_2))
+                .build();
+    }
+
+    int port() {
+        return server.getPort();
+    }
+
+    /**
+     * Ends the streams, gives other calls a moment, and closes the sockets. gRPC's {@code shutdownNow} would cancel the
+     * streams, and etcd's clients never resume a watch that was cancelled.
+     */
+    @Override
+    public void close() {
+        server.shutdown();
+        connections.endStreams();
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_MILLIS);
+        try {
+            while (connections.openCalls() > 0 && System.nanoTime() - end < 0) {
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            }
+            connections.closeAll();
+            server.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            connections.closeAll();
+            Thread.currentThread().interrupt();
+        }
+        listener.close();
+    }
+}
