@@ -16,6 +16,8 @@ import io.whatnot.node.access.AccessControl;
 import io.whatnot.node.access.NodeHosts;
 import io.whatnot.node.access.RememberedUsers;
 import io.whatnot.node.config.NodeConfig;
+import io.whatnot.node.etcd.EtcdMethods;
+import io.whatnot.node.etcd.port.EtcdPort;
 import io.whatnot.node.http.AdminServer;
 import io.whatnot.node.net.GrowingPool;
 import io.whatnot.node.net.NodeTransport;
@@ -69,6 +71,10 @@ public final class WhatnotNode implements AutoCloseable {
     private final AccessControl access;
     private final ClientServer server;
     private final @Nullable AdminServer http;
+    private final NodeTransport transport;
+    private final NodeHosts hosts;
+    /** Opens after the engine has started. */
+    private volatile @Nullable EtcdPort etcd;
 
     /** Opens the log, once it is known how connections are secured. */
     private interface LogOpener {
@@ -92,7 +98,7 @@ public final class WhatnotNode implements AutoCloseable {
             if (tlsFiles != null) {
                 opened.push(tlsFiles::close);
             }
-            NodeTransport transport = transport(config, tlsFiles);
+            this.transport = transport(config, tlsFiles);
             this.peers = GrpcWire.checked(
                     endpoint -> PeerChannels.open(endpoint, transport.toNodes(), peerLoops),
                     PeerChannels::callingLoop,
@@ -117,7 +123,7 @@ public final class WhatnotNode implements AutoCloseable {
             }
             this.access = new AccessControl(config, engine, audit);
             opened.push(access::close);
-            NodeHosts hosts = hosts(instance != null);
+            this.hosts = hosts(instance != null);
             this.server = server(transport, hosts, instance);
             opened.push(server::close);
             this.http = http(transport, hosts);
@@ -218,14 +224,29 @@ public final class WhatnotNode implements AutoCloseable {
         return new WhatnotNode(config, audit, levelMax, transport -> log, instance).started();
     }
 
-    private WhatnotNode started() {
+    private WhatnotNode started() throws IOException {
         try {
             engine.start();
-        } catch (RuntimeException | Error e) {
+            if (config.etcd() != null) {
+                etcd = etcdPort(config.etcd());
+            }
+        } catch (IOException | RuntimeException | Error e) {
             close();
             throw e;
         }
         return this;
+    }
+
+    private EtcdPort etcdPort(NodeConfig.Etcd settings) throws IOException {
+        EtcdMethods.Node methods = new EtcdMethods.Node(
+                config.cluster(),
+                config.node(),
+                engine.keys(settings.namespace()),
+                access.gatekeeper(),
+                List::of,
+                scheduler,
+                reads);
+        return new EtcdPort(config, settings, new EtcdPort.Node(engine, methods, transport, hosts, Versions.OWN));
     }
 
     /** Refuses settings whose libraries are missing, and warns of those that don't fit the process or the network. */
@@ -253,6 +274,14 @@ public final class WhatnotNode implements AutoCloseable {
                     config.listenClient(),
                     config.listenRaft(),
                     config.tls() == null ? "read and change everything" : "change everything");
+        }
+        if (!isSafe
+                && config.etcd() != null
+                && !Endpoints.isLoopback(config.etcd().listen())) {
+            LOG.warn(
+                    "this node has no access control: everybody who can connect to {} can read and change all keys."
+                            + " See docs/security.md",
+                    config.etcd().listen());
         }
     }
 
@@ -365,6 +394,10 @@ public final class WhatnotNode implements AutoCloseable {
                 .setLog(config.logOnDisk() ? "rocksdb" : "memory")
                 .setCertificateExpiresMillis(certificateExpiresMillis())
                 .setVersion(Versions.OWN);
+        EtcdPort port = etcd;
+        if (port != null) {
+            status.putAllCounters(port.counters());
+        }
         if (!status.getLeader().getEndpoint().isEmpty()) {
             status.setLeaderSinceMillis(log.leaderSinceMillis());
         }
@@ -402,6 +435,10 @@ public final class WhatnotNode implements AutoCloseable {
     public void close() {
         if (log.handOver()) {
             letClientsMove();
+        }
+        EtcdPort port = etcd;
+        if (port != null) {
+            port.close();
         }
         engine.close();
         server.close();

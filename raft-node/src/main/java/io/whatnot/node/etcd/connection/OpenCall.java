@@ -281,7 +281,7 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
             transport.readRequest();
         } else if (reserve(bytes + WINDOW_BYTES)) {
             waitingRequest = request;
-            waitingBytes = bytes + WINDOW_BYTES;
+            waitingBytes = (long) bytes + WINDOW_BYTES;
         }
     }
 
