@@ -16,6 +16,7 @@ import io.whatnot.node.access.AccessControl;
 import io.whatnot.node.access.NodeHosts;
 import io.whatnot.node.access.RememberedUsers;
 import io.whatnot.node.config.NodeConfig;
+import io.whatnot.node.etcd.EtcdMember;
 import io.whatnot.node.etcd.EtcdMethods;
 import io.whatnot.node.etcd.port.EtcdPort;
 import io.whatnot.node.http.AdminServer;
@@ -36,6 +37,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -243,10 +245,23 @@ public final class WhatnotNode implements AutoCloseable {
                 config.node(),
                 engine.keys(settings.namespace()),
                 access.gatekeeper(),
-                List::of,
+                this::etcdMembers,
                 scheduler,
                 reads);
+        log.advertiseEtcd(settings.url());
         return new EtcdPort(config, settings, new EtcdPort.Node(engine, methods, transport, hosts, Versions.OWN));
+    }
+
+    private List<EtcdMember> etcdMembers() {
+        List<EtcdMember> members = new ArrayList<>();
+        for (NodeLog.Listed listed : log.members()) {
+            RaftMember who = listed.who();
+            boolean isLearner = listed.role().equals("learner");
+            if (isLearner || listed.role().equals("voter")) {
+                members.add(new EtcdMember(who.name(), who.client(), who.raft(), log.etcdUrl(who.raft()), isLearner));
+            }
+        }
+        return members;
     }
 
     /** Refuses settings whose libraries are missing, and warns of those that don't fit the process or the network. */
