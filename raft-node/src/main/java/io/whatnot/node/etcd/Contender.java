@@ -112,7 +112,7 @@ final class Contender implements NextChange.Listener {
     /** The put can be repeated without harm. After an unknown outcome, this is how the call learns about its key. */
     private void enqueue(long lease) {
         if (hasFailed && !mayHavePut) {
-            leave.run();
+            failWithoutKey(wish.lost());
             return;
         }
         Key key = Queues.key(wish.name(), lease);
@@ -248,7 +248,7 @@ final class Contender implements NextChange.Listener {
                 KeyComparison.of(mine.key(), Field.MOD_REVISION, Relation.EQUAL, mine.modRevision());
         queues.run(call, cleaner, new Branch(List.of(isLatestPut), List.of(delete), List.of()), result -> {
             if (!patience.repeats(result, () -> delete(mine))) {
-                leave.run();
+                failWithoutKey(wish.lost()); // the transport counts a cancelled call until it ends
             }
         });
     }
