@@ -117,8 +117,12 @@ final class ListingCommands {
     static final class Tree extends Listing {
         private static final int SHOWN_MAX = 60;
 
+        /** The path of the last line. */
+        private AbsolutePath last = AbsolutePath.ROOT;
+
         @Override
         void read(Namespace namespace, Consumer<ElementView> each) throws InterruptedException {
+            last = AbsolutePath.parse(path);
             namespace.forEachBelow(path, each);
         }
 
@@ -132,7 +136,23 @@ final class ListingCommands {
             String value = element.value().size() == 0
                     ? ""
                     : "  " + shortened(element.value().text());
-            return "  ".repeat(depthBelowPath) + element.path().name() + value;
+            return parentsOf(element.path(), depthBelowPath)
+                    + "  ".repeat(depthBelowPath)
+                    + element.path().name()
+                    + value;
+        }
+
+        /** The lines of the parents that the listing has left out. Those of a key need not be keys. */
+        private String parentsOf(AbsolutePath next, int depthBelowPath) {
+            StringBuilder lines = new StringBuilder();
+            for (int indent = 1; indent < depthBelowPath; indent++) {
+                AbsolutePath parent = next.ancestor(next.depth() - depthBelowPath + indent);
+                if (!last.startsWith(parent)) {
+                    lines.append("  ".repeat(indent)).append(parent.name()).append(System.lineSeparator());
+                }
+            }
+            last = next;
+            return lines.toString();
         }
 
         private static String shortened(String text) {

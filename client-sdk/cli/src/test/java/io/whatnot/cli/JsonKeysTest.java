@@ -69,7 +69,7 @@ final class JsonKeysTest {
             Identity: revision accessControl user roles administrator readable
             Locks: revision timeMillis held waiting more
             Member: name endpoint raft role
-            NamespaceView: name createRevision elements deadlockBreak
+            NamespaceView: name createRevision elements deadlockBreak holdsKeys
             NodeStatus: endpoint problem cluster node role leader term appliedIndex revision version level levelMax counts clusterId recoveryLeftMillis epoch log leaderSince waitsFor
             Offset: fromMillis untilMillis offsetMillis
             Outcome: requests refused holderKeptLock

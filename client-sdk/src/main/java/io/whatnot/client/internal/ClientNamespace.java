@@ -459,7 +459,7 @@ final class ClientNamespace implements Namespace {
 
     @Override
     public long exportTo(OutputStream out) throws IOException, InterruptedException {
-        return new Export(Source.current(requests), name).writeTo(out);
+        return Export.of(Source.current(requests), name).writeTo(out);
     }
 
     @Override
@@ -469,7 +469,7 @@ final class ClientNamespace implements Namespace {
 
     @Override
     public long importFrom(InputStream in) throws IOException, InterruptedException {
-        return new Import(this).readFrom(in);
+        return new Import(this, requests).readFrom(in);
     }
 
     @Override

@@ -49,7 +49,7 @@ record Saving(NamespaceManager whatnot, Requests requests, Wire wire) {
 
     Saved exportNewest(String namespace, OutputStream out) throws IOException, InterruptedException {
         return save(source -> {
-            Export export = new Export(source, namespace);
+            Export export = Export.of(source, namespace);
             export.requireNamespace();
             return Map.of("elements", export.writeTo(out));
         });

@@ -39,6 +39,7 @@ import io.whatnot.core.state.Applied;
 import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.Settings;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.Trees;
 import io.whatnot.core.state.UnsupportedLevelException;
 import io.whatnot.core.state.keys.KeySpace;
 import io.whatnot.core.state.keys.Keys;
@@ -330,7 +331,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         lastKnown.describe(status);
         long elements = 0;
         for (String namespace : state.elements().namespaces()) {
-            elements += state.elements().count(namespace);
+            elements += Trees.count(state, namespace);
         }
         countKeys(state.keys(), status);
         KeyService service = keys;

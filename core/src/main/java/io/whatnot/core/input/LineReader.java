@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The reader returns a line as soon as its end arrives, so it can follow a pipe. It does not close the stream.
  */
 public final class LineReader {
-    /** The limit for lines that contain a value. The largest value has 1 MiB, and JSON escapes a byte by up to six. */
+    /** The limit for lines that contain a value. JSON escapes a byte by up to six, so an export has at most 1 MiB as text. */
     public static final int VALUE_LINE_BYTES_MAX = 8 << 20;
 
     private static final String BYTE_ORDER_MARK = "\uFEFF";

@@ -4,7 +4,7 @@ package io.whatnot.core.model;
  * The client that performed an action, or the cluster itself.
  *
  * @param name the name that the client chose; not verified
- * @param session the client's session; 0 for the cluster itself
+ * @param session the client's session; 0 for the cluster itself, and for a client without a session
  * @param user the authenticated user; empty if the client is not authenticated
  * @param role the role that most recently authorized the session; empty without access control
  */
@@ -26,7 +26,7 @@ public record Actor(String name, long session, String user, String role) {
     @Override
     public String toString() {
         if (session == 0) {
-            return "the cluster";
+            return name.isEmpty() ? "the cluster" : name + (user.isEmpty() ? "" : " of user " + user);
         }
         return (name.isEmpty() ? "session" : name) + (user.isEmpty() ? "" : " of user " + user) + " (" + session + ")";
     }

@@ -110,6 +110,37 @@ public sealed interface ElementCommand extends Command {
     }
 
     /**
+     * Sets the value of a key in a key namespace, for the import of a key that has no path: {@link Result.Written}. It
+     * can't be part of a transaction.
+     *
+     * @param namespace the key namespace
+     * @param key the key
+     * @param value the new value
+     */
+    record PutKey(String namespace, Key key, Value value) implements ElementCommand {
+        public PutKey {
+            Rules.namespace(namespace);
+            Rules.between("number of bytes of the key", key.size(), 1, Value.BYTES_MAX);
+        }
+
+        /** The path that decides about locks and rights. */
+        @Override
+        public AbsolutePath path() {
+            return KeyPaths.deciding(key);
+        }
+
+        @Override
+        public long lease() {
+            return 0;
+        }
+
+        @Override
+        public int minLevel() {
+            return FeatureLevel.TWELFTH;
+        }
+    }
+
+    /**
      * Deletes an element. A non-recursive delete fails with HAS_CHILDREN if the element has children.
      * The root stays registered: a recursive delete there removes everything below it.
      *

@@ -145,8 +145,8 @@ public enum ErrorCode {
     UNSUPPORTED(
             30,
             Retry.NEVER,
-            "The cluster's feature level, or the node's version, does not support this request.",
-            "Upgrade all nodes, then raise the feature level: whatnot admin level."),
+            "The cluster's feature level, the node's version, or a key namespace does not support this request.",
+            "Upgrade all nodes, then raise the feature level: whatnot admin level. For a key namespace, follow the message."),
     INTERNAL(
             31,
             Retry.NEVER,

@@ -20,6 +20,23 @@ public sealed interface NamespaceCommand extends Command {
     }
 
     /**
+     * Creates a key namespace unless it exists, for the restore of a backup. UNSUPPORTED if a namespace with elements has
+     * the name.
+     *
+     * @param namespace the namespace name
+     */
+    record CreateForKeys(String namespace) implements NamespaceCommand {
+        public CreateForKeys {
+            Rules.namespace(namespace);
+        }
+
+        @Override
+        public int minLevel() {
+            return FeatureLevel.TWELFTH;
+        }
+    }
+
+    /**
      * Removes a namespace with everything in it. LOCKED while another session holds a lock in it.
      *
      * @param namespace the namespace name

@@ -65,6 +65,19 @@ public sealed interface Query {
         }
     }
 
+    /**
+     * A page of the keys that have no path, and that {@link List} therefore leaves out: {@link Result.Keyed} with {@link
+     * KeyResult.Found}. Pages may have different revisions.
+     *
+     * @param namespace the key namespace
+     * @param after the key that the last page ended with; {@link Key#EMPTY} for the first page
+     */
+    record KeysWithoutPath(String namespace, Key after) implements Query {
+        public KeysWithoutPath {
+            Rules.namespace(namespace);
+        }
+    }
+
     /** All namespaces: {@link Result.Namespaces}. */
     record Namespaces() implements Query {}
 

@@ -233,7 +233,7 @@ public sealed interface Result {
      * A page of a listing.
      *
      * @param revision the revision at which the whole listing is read
-     * @param elements in the order of paths
+     * @param elements in the order of paths; in a key namespace, siblings sort by their unescaped bytes
      * @param more whether there is another page
      * @param view the view to pass when requesting the next page
      */
@@ -262,8 +262,15 @@ public sealed interface Result {
      * @param createRevision when it was made
      * @param elements the number of registered elements, including the root
      * @param deadlockBreak whether deadlock breaking is on
+     * @param holdsKeys whether it is a key namespace, whose elements are the keys of etcd's API
      */
-    record NamespaceView(String name, Revision createRevision, long elements, boolean deadlockBreak) {}
+    record NamespaceView(
+            String name, Revision createRevision, long elements, boolean deadlockBreak, boolean holdsKeys) {
+        /** A namespace of elements. */
+        public NamespaceView(String name, Revision createRevision, long elements, boolean deadlockBreak) {
+            this(name, createRevision, elements, deadlockBreak, false);
+        }
+    }
 
     /**
      * The leases and waiting requests that affect a path.

@@ -2,8 +2,10 @@ package io.whatnot.core.protocol;
 
 import static io.whatnot.core.protocol.RequestCodec.known;
 
+import com.google.protobuf.ByteString;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ElementCommand;
+import io.whatnot.core.model.Key;
 import io.whatnot.core.protocol.v1.V1;
 
 /** Encodes and decodes element commands, for requests and transactions. */
@@ -38,6 +40,13 @@ final class ElementCodec {
                 : message.setCondition(encode(put.condition()));
     }
 
+    static V1.PutKey.Builder encode(ElementCommand.PutKey put) {
+        return V1.PutKey.newBuilder()
+                .setNamespace(put.namespace())
+                .setKey(ByteString.copyFrom(put.key().array()))
+                .setValue(CommonCodec.encode(put.value()));
+    }
+
     static V1.Delete.Builder encode(ElementCommand.Delete delete) {
         V1.Delete.Builder message = V1.Delete.newBuilder()
                 .setNamespace(delete.namespace())
@@ -70,6 +79,12 @@ final class ElementCodec {
                 AbsolutePath.parse(unique.getParent()),
                 CommonCodec.decode(known(unique.getValue())),
                 unique.getLease());
+    }
+
+    static ElementCommand.PutKey decode(V1.PutKey message) {
+        V1.PutKey put = known(message);
+        return new ElementCommand.PutKey(
+                put.getNamespace(), Key.wrap(put.getKey().toByteArray()), CommonCodec.decode(known(put.getValue())));
     }
 
     static ElementCommand.Put decode(V1.Put message, String namespace) {

@@ -1,6 +1,8 @@
 package io.whatnot.core.protocol;
 
+import com.google.protobuf.ByteString;
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Key;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.protocol.v1.V1;
 
@@ -62,6 +64,10 @@ public final class QueryCodec {
                     .setNamespace(policies.namespace())
                     .setAfter(after == null ? "" : after.toString())
                     .setLimit(policies.limit()));
+        } else if (query instanceof Query.KeysWithoutPath keys) {
+            read.setListKeysWithoutPath(V1.ListKeysWithoutPath.newBuilder()
+                    .setNamespace(keys.namespace())
+                    .setAfter(ByteString.copyFrom(keys.after().array())));
         } else if (query instanceof Query.Waits waits) {
             read.setListWaits(WaitsCodec.encode(waits));
         } else if (query instanceof Query.WhoAmI) {
@@ -144,6 +150,11 @@ public final class QueryCodec {
                         policies.getNamespace(),
                         policies.getAfter().isEmpty() ? null : AbsolutePath.parse(policies.getAfter()),
                         policies.getLimit());
+            }
+            case LIST_KEYS_WITHOUT_PATH -> {
+                V1.ListKeysWithoutPath keys = read.getListKeysWithoutPath();
+                yield new Query.KeysWithoutPath(
+                        keys.getNamespace(), Key.wrap(keys.getAfter().toByteArray()));
             }
             case LIST_WAITS -> WaitsCodec.decode(read.getListWaits());
             case WHO_AM_I -> new Query.WhoAmI();

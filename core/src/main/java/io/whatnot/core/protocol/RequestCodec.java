@@ -88,6 +88,8 @@ public final class RequestCodec {
     private static void put(V1.Request.Builder message, ElementCommand command) {
         if (command instanceof ElementCommand.Register register) {
             message.setRegister(ElementCodec.encode(register));
+        } else if (command instanceof ElementCommand.PutKey put) {
+            message.setPutKey(ElementCodec.encode(put));
         } else if (command instanceof ElementCommand.RegisterUnique unique) {
             message.setRegisterUnique(ElementCodec.encode(unique));
         } else if (command instanceof ElementCommand.Put put) {
@@ -152,6 +154,8 @@ public final class RequestCodec {
     private static void put(V1.Request.Builder message, NamespaceCommand command) {
         if (command instanceof NamespaceCommand.Create create) {
             message.setCreateNamespace(V1.CreateNamespace.newBuilder().setNamespace(create.namespace()));
+        } else if (command instanceof NamespaceCommand.CreateForKeys create) {
+            message.setCreateKeyNamespace(V1.CreateNamespace.newBuilder().setNamespace(create.namespace()));
         } else if (command instanceof NamespaceCommand.Drop drop) {
             message.setDropNamespace(V1.DropNamespace.newBuilder().setNamespace(drop.namespace()));
         } else {
@@ -335,6 +339,10 @@ public final class RequestCodec {
             }
             case CREATE_NAMESPACE ->
                 new NamespaceCommand.Create(known(message.getCreateNamespace()).getNamespace());
+            case CREATE_KEY_NAMESPACE ->
+                new NamespaceCommand.CreateForKeys(
+                        known(message.getCreateKeyNamespace()).getNamespace());
+            case PUT_KEY -> ElementCodec.decode(message.getPutKey());
             case DROP_NAMESPACE ->
                 new NamespaceCommand.Drop(known(message.getDropNamespace()).getNamespace());
             case REGISTER ->

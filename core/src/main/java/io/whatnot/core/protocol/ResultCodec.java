@@ -104,7 +104,8 @@ public final class ResultCodec {
                             .setName(namespace.name())
                             .setCreateRevision(namespace.createRevision().value())
                             .setElements(namespace.elements())
-                            .setDeadlocksStay(!namespace.deadlockBreak())));
+                            .setDeadlocksStay(!namespace.deadlockBreak())
+                            .setHoldsKeys(namespace.holdsKeys())));
             message.setNamespaces(body);
         } else if (result instanceof Result.Settings settings) {
             V1.Settings.Builder body =
@@ -341,7 +342,8 @@ public final class ResultCodec {
                                         info.getName(),
                                         new Revision(info.getCreateRevision()),
                                         info.getElements(),
-                                        !info.getDeadlocksStay()))
+                                        !info.getDeadlocksStay(),
+                                        info.getHoldsKeys()))
                                 .toList());
             }
             case SETTINGS ->

@@ -174,6 +174,9 @@ public final class AccessRules {
             if (command instanceof NamespaceCommand.Create create) {
                 return need(Right.WRITE, create.namespace(), AbsolutePath.ROOT, false);
             }
+            if (command instanceof NamespaceCommand.CreateForKeys) {
+                return needAdministrator();
+            }
             if (command instanceof NamespaceCommand.Drop drop) {
                 return need(Right.DELETE, drop.namespace(), AbsolutePath.ROOT, true);
             }

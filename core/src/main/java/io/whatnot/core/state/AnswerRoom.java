@@ -4,6 +4,7 @@ import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.Blocker;
 import io.whatnot.core.model.ElementView;
+import io.whatnot.core.model.KeyRecord;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Target;
 import java.util.List;
@@ -46,6 +47,13 @@ final class AnswerRoom {
                 + element.value().size()
                 + bytes(element.value().contentType())
                 + bytes(element.actor().name());
+    }
+
+    static long bytes(KeyRecord record) {
+        return NUMBERS
+                + record.key().size()
+                + record.value().size()
+                + bytes(record.value().contentType());
     }
 
     static long bytes(Result.PolicyView policy) {

@@ -21,6 +21,7 @@ import java.util.List;
  * @param waitMillis the wait time of each queued request that was granted
  * @param holdMillis the hold time of each lease that ended
  * @param queueEvents the waits that ended, and the leases that ended while requests waited for them, in order
+ * @param keyRevisions the changes of keys, in order; they are not among {@code events}
  */
 public record Applied(
         long timeMillis,
@@ -33,8 +34,9 @@ public record Applied(
         List<Sender> senders,
         List<Long> waitMillis,
         List<Long> holdMillis,
-        List<QueueEvent> queueEvents) {
-    /** Creates an instance without access control data, times or queue events. */
+        List<QueueEvent> queueEvents,
+        List<KeyRevision> keyRevisions) {
+    /** Creates an instance without access control data, times, queue events or changes of keys. */
     public Applied(
             long timeMillis,
             long revision,
@@ -49,6 +51,7 @@ public record Applied(
                 events,
                 pushes,
                 dropped,
+                List.of(),
                 List.of(),
                 List.of(),
                 List.of(),

@@ -14,6 +14,7 @@ import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.state.keys.KeySpace;
 import io.whatnot.core.state.tree.Element;
 import io.whatnot.core.state.tree.Elements;
 import java.util.List;
@@ -30,6 +31,16 @@ final class ElementCommands {
             if (recovering != null) {
                 return recovering;
             }
+        }
+        KeySpace keys = step.state.keys.space(command.namespace());
+        if (keys != null) {
+            return KeyTreeWrites.execute(step, request, keys, command, changed(command));
+        }
+        if (command instanceof ElementCommand.PutKey put) {
+            return new Refused(
+                    ErrorCode.UNSUPPORTED,
+                    "namespace " + put.namespace() + " does not hold the keys of etcd's API, so it can't store the key "
+                            + put.key() + "; import it into the namespace that the setting etcd.namespace names");
         }
         if (command instanceof ElementCommand.Delete && !step.state.elements.hasNamespace(command.namespace())) {
             return Namespaces.noSuch(command.namespace());

@@ -1,5 +1,7 @@
 package io.whatnot.core.state;
 
+import io.whatnot.core.model.Actor;
+import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.KeyCommand;
 import io.whatnot.core.model.KeyResult;
 import io.whatnot.core.model.KeyResult.Problem;
@@ -12,6 +14,7 @@ import io.whatnot.core.state.keys.KeySpace;
 /** Executes the commands of key namespaces. They have no session, so their rights are checked here. */
 final class KeyCommands {
     private static final KeyResult DONE = new KeyResult.Done();
+    private static final Actor CLIENT = new Actor("an etcd client", 0);
 
     private KeyCommands() {}
 
@@ -34,6 +37,8 @@ final class KeyCommands {
         if (denied != null) {
             return denied;
         }
+        step.changesKeysFor(
+                Cause.REQUEST, command.user().isEmpty() ? CLIENT : new Actor(CLIENT.name(), 0, command.user(), ""));
         if (command instanceof KeyCommand.Write write) {
             return KeyOperations.write(step, request, space, write);
         }

@@ -4,6 +4,7 @@ import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Key;
 import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.model.Value;
 import io.whatnot.core.state.keys.KeyLease;
 import io.whatnot.core.state.keys.KeySpace;
 import io.whatnot.core.state.map.OrderedMap;
@@ -47,6 +48,11 @@ final class KeyNamespaces {
 
     private static @Nullable Refused refuseTaken(State state, String namespace) {
         if (state.elements.countBelow(namespace, AbsolutePath.ROOT) == 0
+                && state.elements
+                        .closest(namespace, AbsolutePath.ROOT)
+                        .element()
+                        .value()
+                        .equals(Value.NONE)
                 && state.policies.in(namespace).isEmpty()) {
             return null;
         }

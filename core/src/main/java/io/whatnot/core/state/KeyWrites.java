@@ -20,13 +20,13 @@ final class KeyWrites {
      * @param lease a key lease that exists, or 0
      */
     static KeyChange put(Step step, String namespace, Key key, Value value, long lease) {
-        return step.state.editKeys(namespace).put(key, value, lease, step.revision());
+        return step.key(namespace, step.state.editKeys(namespace).put(key, value, lease, step.revision()));
     }
 
     /** Deletes a key in a key namespace that exists. If the key is missing, takes no revision and returns null. */
     static @Nullable KeyChange delete(Step step, String namespace, Key key) {
         KeySpace space = step.state.editKeys(namespace);
         KeyRecord record = space.get(key);
-        return record == null ? null : space.delete(record, step.revision());
+        return record == null ? null : step.key(namespace, space.delete(record, step.revision()));
     }
 }

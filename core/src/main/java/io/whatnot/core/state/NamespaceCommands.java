@@ -24,6 +24,9 @@ final class NamespaceCommands {
         if (command instanceof NamespaceCommand.Create create) {
             return create(step, create);
         }
+        if (command instanceof NamespaceCommand.CreateForKeys create) {
+            return createForKeys(step, create.namespace());
+        }
         if (command instanceof NamespaceCommand.Drop drop) {
             return dropAsked(step, request, drop);
         }
@@ -44,6 +47,14 @@ final class NamespaceCommands {
         }
         Namespaces.createIfMissing(step, create.namespace());
         return new Result.Done(new Revision(step.revision()));
+    }
+
+    private static Result createForKeys(Step step, String namespace) {
+        Refused refused = step.state.keys.space(namespace) == null ? step.state.refuseGrowth() : null;
+        if (refused == null) {
+            refused = KeyNamespaces.create(step, namespace);
+        }
+        return refused != null ? refused : new Result.Done(new Revision(step.state.revision));
     }
 
     private static Result dropAsked(Step step, Request request, NamespaceCommand.Drop drop) {

@@ -134,7 +134,8 @@ public final class NamespaceStateMachine {
                 senders,
                 output.waitMillis,
                 output.holdMillis,
-                output.queueEvents);
+                output.queueEvents,
+                output.keyRevisions);
     }
 
     /** The sender of a request, from its current session, or from {@code before} if the request ended the session. */

@@ -20,6 +20,10 @@ final class PruneCommands {
     private PruneCommands() {}
 
     static Result execute(Step step, Request request, PruneCommand command) {
+        if (step.state.keys.space(command.namespace()) != null) {
+            return KeyTreeWrites.unsupported(
+                    command.namespace(), "pruning", "let keys expire with the leases of an etcd client");
+        }
         if (command instanceof PruneCommand.SetPolicy set) {
             return set(step, request, set);
         }

@@ -79,6 +79,9 @@ public final class Queries {
                     ? Pruning.list(state, policies)
                     : Namespaces.noSuch(policies.namespace());
         }
+        if (query instanceof Query.KeysWithoutPath keys) {
+            return KeysWithoutPath.list(state, keys);
+        }
         if (query instanceof Query.WhoAmI) {
             return AccessQueries.whoAmI(state, viewer.user());
         }
@@ -103,8 +106,7 @@ public final class Queries {
     }
 
     private static Result get(State state, Query.Get get) {
-        Element element =
-                state.elements.hasNamespace(get.namespace()) ? state.elements.get(get.namespace(), get.path()) : null;
+        Element element = Trees.get(state, get.namespace(), get.path());
         return new Result.Found(
                 new Revision(state.revision),
                 Optional.ofNullable(element)
@@ -113,13 +115,13 @@ public final class Queries {
 
     /** The closest element that the viewer may read. */
     private static Result closest(State state, Query.Closest closest, Viewer viewer) {
-        Elements.Placed placed = state.elements.closest(closest.namespace(), closest.path());
+        Elements.Placed placed = Trees.closest(state, closest.namespace(), closest.path());
         while (!viewer.mayRead(closest.namespace(), placed.path())) {
             AbsolutePath parent = placed.path().parent().orElse(null);
             if (parent == null) {
                 return new Result.Found(new Revision(state.revision), Optional.empty());
             }
-            placed = state.elements.closest(closest.namespace(), parent);
+            placed = Trees.closest(state, closest.namespace(), parent);
         }
         return new Result.Found(
                 new Revision(state.revision),
@@ -132,7 +134,7 @@ public final class Queries {
         List<ElementView> elements = new ArrayList<>();
         AnswerRoom room = new AnswerRoom(list.limit());
         Iterator<Elements.Placed> below =
-                state.elements.below(list.namespace(), list.path(), list.recursive(), list.after());
+                Trees.below(state, list.namespace(), list.path(), list.recursive(), list.after());
         if (!viewer.mayReadAllBelow(list.namespace(), list.path())) {
             below = new Filtered<>(below, placed -> viewer.mayRead(list.namespace(), placed.path()));
         }
@@ -153,8 +155,9 @@ public final class Queries {
                         .map(name -> new Result.NamespaceView(
                                 name,
                                 new Revision(state.elements.createRevision(name)),
-                                state.elements.count(name),
-                                state.locks.cutsDeadlocksIn(name)))
+                                Trees.count(state, name),
+                                state.locks.cutsDeadlocksIn(name),
+                                state.keys.space(name) != null))
                         .toList());
     }
 

@@ -58,11 +58,15 @@ final class Registrations {
         if (count <= state.settings.eventsMax() && bytes <= state.settings.eventBytesMax()) {
             return null;
         }
+        return tooManyEvents(state.settings, path, count);
+    }
+
+    static Refused tooManyEvents(Settings settings, AbsolutePath path, long count) {
         return new Refused(
                 ErrorCode.RESOURCE_EXHAUSTED,
                 "deleting " + path + " recursively needs " + count
-                        + " events, and would exceed the limit for one command: " + state.settings.eventsMax()
-                        + " events or " + state.settings.eventBytesMax() + " bytes; delete it in steps");
+                        + " events, and would exceed the limit for one command: " + settings.eventsMax()
+                        + " events or " + settings.eventBytesMax() + " bytes; delete it in steps");
     }
 
     /** Records the element's deadline if it has a ttl, and adds it to its session if it is ephemeral. */

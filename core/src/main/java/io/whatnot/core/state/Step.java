@@ -4,6 +4,7 @@ import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.Change;
+import io.whatnot.core.model.KeyChange;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
@@ -25,6 +26,10 @@ final class Step {
     private long revision;
     private int index;
     private long eventBytes;
+    /** Why and for whom this step changes keys. Without a request, a key lease has expired. */
+    private Cause keyCause = Cause.EXPIRED;
+
+    private Actor keyActor = Actor.CLUSTER;
 
     Step(State state, Output output) {
         this.state = state;
@@ -40,11 +45,20 @@ final class Step {
         final List<Long> waitMillis = new ArrayList<>();
         final List<Long> holdMillis = new ArrayList<>();
         final List<QueueEvent> queueEvents = new ArrayList<>();
+        final List<KeyRevision> keyRevisions = new ArrayList<>();
         /** The number of elements that sweeps have visited. All sweeps of an entry share one budget. */
         int looks;
 
         /** A position in the output, for rollback. */
-        record Mark(int events, int pushes, int dropped, int accessChanges, int waits, int holds, int queueEvents) {}
+        record Mark(
+                int events,
+                int pushes,
+                int dropped,
+                int accessChanges,
+                int waits,
+                int holds,
+                int queueEvents,
+                int keyRevisions) {}
 
         Mark mark() {
             return new Mark(
@@ -54,7 +68,8 @@ final class Step {
                     accessChanges.size(),
                     waitMillis.size(),
                     holdMillis.size(),
-                    queueEvents.size());
+                    queueEvents.size(),
+                    keyRevisions.size());
         }
 
         void revertTo(Mark mark) {
@@ -65,6 +80,7 @@ final class Step {
             waitMillis.subList(mark.waits, waitMillis.size()).clear();
             holdMillis.subList(mark.holds, holdMillis.size()).clear();
             queueEvents.subList(mark.queueEvents, queueEvents.size()).clear();
+            keyRevisions.subList(mark.keyRevisions, keyRevisions.size()).clear();
         }
     }
 
@@ -163,6 +179,30 @@ final class Step {
                 null,
                 null,
                 ""));
+    }
+
+    /** Sets the cause and the actor that watches of paths see for this step's changes of keys. */
+    void changesKeysFor(Cause cause, Actor actor) {
+        keyCause = cause;
+        keyActor = actor;
+    }
+
+    /** Reports the change of a key to the watches of paths, and returns it. */
+    KeyChange key(String namespace, KeyChange change) {
+        index++;
+        eventBytes += KeyRevision.bytes(change);
+        List<KeyRevision> all = output.keyRevisions;
+        KeyRevision last = all.isEmpty() ? null : all.get(all.size() - 1);
+        if (last == null || last.revision() != change.revision()) { // a step changes the keys of one namespace
+            List<KeyChange> changes = new ArrayList<>(1);
+            changes.add(change);
+            all.add(new KeyRevision(namespace, change.revision(), keyCause, keyActor, now(), changes));
+        } else if (index > state.settings.eventsMax() || eventBytes > state.settings.eventBytesMax()) {
+            all.set(all.size() - 1, last.asTooLarge());
+        } else {
+            last.changes().add(change);
+        }
+        return change;
     }
 
     /** Emits LOCKED or UNLOCKED events for a lease; for a claim, CLAIMED or RELEASED. */

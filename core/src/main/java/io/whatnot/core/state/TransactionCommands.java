@@ -1,6 +1,5 @@
 package io.whatnot.core.state;
 
-import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
@@ -68,29 +67,24 @@ final class TransactionCommands {
         return uncertain ? state.recoveringRefusal() : null;
     }
 
-    /** A namespace that does not exist yet has no elements, not even the root. */
-    private static @Nullable Element find(State state, String namespace, AbsolutePath path) {
-        return state.elements.hasNamespace(namespace) ? state.elements.get(namespace, path) : null;
-    }
-
     private static boolean holds(State state, Viewer viewer, String namespace, Compare compare) {
         if (compare instanceof Compare.Held held) {
             return state.locks.lease(held.lease()) != null && viewer.sees(state, held.lease());
         }
         if (compare instanceof Compare.ValueIs is) {
-            Element element = find(state, namespace, is.path());
+            Element element = Trees.get(state, namespace, is.path());
             return element != null && element.value().equals(is.value());
         }
         if (compare instanceof Compare.VersionIs is) {
-            Element element = find(state, namespace, is.path());
+            Element element = Trees.get(state, namespace, is.path());
             return is.version() == (element == null ? 0 : element.version());
         }
         if (compare instanceof Compare.ModRevisionIs is) {
-            Element element = find(state, namespace, is.path());
+            Element element = Trees.get(state, namespace, is.path());
             return is.modRevision() == (element == null ? 0 : element.modRevision());
         }
         if (compare instanceof Compare.Registered is) {
-            return is.registered() == (find(state, namespace, is.path()) != null);
+            return is.registered() == (Trees.get(state, namespace, is.path()) != null);
         }
         throw new AssertionError(compare);
     }
@@ -130,7 +124,7 @@ final class TransactionCommands {
             if (denied != null) {
                 return denied;
             }
-            Element element = find(step.state, namespace, get.path());
+            Element element = Trees.get(step.state, namespace, get.path());
             return new Result.Found(
                     new Revision(step.state.revision),
                     Optional.ofNullable(element).map(found -> found.view(get.path())));

@@ -137,6 +137,9 @@ public final class Viewer {
         if (query instanceof Query.PrunePolicies policies) {
             return refuseUnlessAllIsReadable(policies.namespace());
         }
+        if (query instanceof Query.KeysWithoutPath keys) {
+            return refuseUnlessAllIsReadable(keys.namespace());
+        }
         if (query instanceof Query.SessionTrace trace) {
             // The same answer whether the session is another user's or does not exist.
             Session session = state.sessions.get(trace.session());

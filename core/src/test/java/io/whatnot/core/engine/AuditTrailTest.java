@@ -165,6 +165,7 @@ class AuditTrailTest {
                 List.of(new Applied.Sender(actor, 1)),
                 List.of(),
                 List.of(),
+                List.of(),
                 List.of());
         boolean isWhole = trail.applied(entry, applied, access);
         executor.runAll();

@@ -33,6 +33,7 @@ final class CommandNamesTest {
             cluster_settle_ttl SettleTtl
             element_delete Delete
             element_put Put
+            element_put_key PutKey
             element_register Register
             element_register_unique RegisterUnique
             key_compact Compact
@@ -46,6 +47,7 @@ final class CommandNamesTest {
             lease_release Release
             lease_renew Renew
             namespace_create Create
+            namespace_create_for_keys CreateForKeys
             namespace_drop Drop
             pool_create Create
             pool_remove Remove

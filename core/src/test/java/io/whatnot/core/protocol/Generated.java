@@ -13,6 +13,7 @@ import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ElementCommand.Condition;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.Key;
 import io.whatnot.core.model.KeyCommand;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
@@ -223,6 +224,11 @@ public final class Generated {
         generate(KeyCommand.KeepAlive.class, () -> new KeyCommand.KeepAlive(namespace(), name(20), random.nextLong()));
         generate(KeyCommand.Revoke.class, () -> new KeyCommand.Revoke(namespace(), name(20), random.nextLong()));
         generate(KeyCommand.Compact.class, () -> new KeyCommand.Compact(namespace(), name(20), random.nextLong()));
+        generate(NamespaceCommand.CreateForKeys.class, () -> new NamespaceCommand.CreateForKeys(namespace()));
+        generate(
+                ElementCommand.PutKey.class,
+                () -> new ElementCommand.PutKey(namespace(), Key.of(name(20)).next(), value()));
+        generate(Query.KeysWithoutPath.class, () -> new Query.KeysWithoutPath(namespace(), Key.of(name(20))));
         generate(Result.Keyed.class, () -> new Result.Keyed(number(), keys.result(2)));
     }
 

@@ -53,6 +53,7 @@ public final class Comparison {
                 applied.senders(),
                 List.of(),
                 List.of(),
+                List.of(),
                 List.of());
     }
 
@@ -85,7 +86,8 @@ public final class Comparison {
                 applied.senders(),
                 applied.waitMillis(),
                 applied.holdMillis(),
-                applied.queueEvents());
+                applied.queueEvents(),
+                applied.keyRevisions());
     }
 
     /** The same without the message of a refusal, without which of several deadlocks it names, and without the bytes of the state, which the model does not count. */

@@ -1,5 +1,6 @@
 package io.whatnot.node.http;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -10,6 +11,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.protocol.v1.V1;
 import java.io.StringWriter;
+import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -126,7 +128,8 @@ final class Json {
                     }
                     yield value;
                 }
-                case FLOAT, DOUBLE, BYTE_STRING, MESSAGE ->
+                case BYTE_STRING -> ByteString.copyFrom(Base64.getDecoder().decode(text));
+                case FLOAT, DOUBLE, MESSAGE ->
                     throw new IllegalArgumentException("this field can't be set by a parameter");
             };
         } catch (NumberFormatException e) {

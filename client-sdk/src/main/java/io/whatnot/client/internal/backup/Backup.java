@@ -62,9 +62,10 @@ public final class Backup {
         }
         for (Result.NamespaceView namespace :
                 source.read(new Query.Namespaces(), Result.Namespaces.class).namespaces()) {
-            write(BackupLine.of("namespace", namespace.name()));
+            // A version without key namespaces refuses their line, instead of restoring the keys as elements.
+            write(BackupLine.of(namespace.holdsKeys() ? "keyNamespace" : "namespace", namespace.name()));
             write(BackupLine.of("deadlockBreak", namespace.deadlockBreak()));
-            writeNamespace(namespace.name());
+            writeNamespace(namespace);
         }
         write(BackupLine.of("end", out.count));
         out.flush();
@@ -108,7 +109,8 @@ public final class Backup {
      * Reads pools and policies first, because those reads fail if the user may not read everything. The export alone
      * would silently skip unreadable elements.
      */
-    private void writeNamespace(String name) throws IOException, InterruptedException {
+    private void writeNamespace(Result.NamespaceView namespace) throws IOException, InterruptedException {
+        String name = namespace.name();
         List<Result.PoolView> pools = source.readAll(
                 last -> new Query.Pools(name, last == null ? null : last.path(), Query.PAGE_MAX),
                 Result.Pools.class,
@@ -127,7 +129,7 @@ public final class Backup {
                     .with("idleAfter", policy.idleAfterMillis())
                     .with("retainValues", policy.retainValues()));
         }
-        BackupLine.count("path", new Export(source, name).writeTo(out), counts);
+        BackupLine.count("path", new Export(source, name, namespace).writeTo(out), counts);
     }
 
     private void write(BackupLine line) throws IOException {

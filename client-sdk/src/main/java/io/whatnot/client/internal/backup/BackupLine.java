@@ -26,13 +26,27 @@ final class BackupLine {
             "role", "permissions",
             "grant", "roles of users",
             "namespace", "namespaces",
+            "keyNamespace", "namespaces",
             "pool", "pools",
             "prune", "pruning policies",
-            "path", "elements");
+            "path", "elements",
+            "key", "elements");
 
     /** The keys that name the kind of a line. Some also occur in lines of another kind, which comes earlier here. */
     private static final List<String> KINDS = List.of(
-            "backup", "end", "setting", "role", "path", "grant", "user", "namespace", "deadlockBreak", "pool", "prune");
+            "backup",
+            "end",
+            "setting",
+            "role",
+            "path",
+            "grant",
+            "user",
+            "namespace",
+            "deadlockBreak",
+            "pool",
+            "prune",
+            "keyNamespace",
+            "key");
 
     private final Map<String, Object> properties = new LinkedHashMap<>();
 

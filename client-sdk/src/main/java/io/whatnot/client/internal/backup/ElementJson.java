@@ -1,11 +1,15 @@
 package io.whatnot.client.internal.backup;
 
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.ElementCommand;
+import io.whatnot.core.model.Key;
+import io.whatnot.core.model.KeyPaths;
 import io.whatnot.core.model.Value;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -18,24 +22,40 @@ import tools.jackson.core.json.JsonFactory;
 
 /**
  * An element as a JSON object. The properties are {@code path}, the value if there is one ({@code text}, or
- * {@code base64} if it is not UTF-8), {@code contentType}, and {@code ttl} in milliseconds.
+ * {@code base64} if it is not UTF-8), {@code contentType}, and {@code ttl} in milliseconds. A key that has no path
+ * has {@code key}, in Base64, instead of {@code path}.
  *
  * @param path the element's path
  * @param value the element's value
  * @param ttlMillis how long after its last put the element is deleted; 0 for never
+ * @param key the key, if it has no path; {@code path} is then the one that decides about its locks and rights
  */
-record ElementJson(AbsolutePath path, Value value, long ttlMillis) {
+record ElementJson(
+        AbsolutePath path,
+        Value value,
+        long ttlMillis,
+        @Nullable Key key) {
     private static final JsonFactory JSON = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
+
+    static ElementJson ofKey(Key key, Value value) {
+        return new ElementJson(KeyPaths.deciding(key), value, 0, key);
+    }
 
     String toJson() {
         StringWriter line = new StringWriter();
         try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), line)) {
             json.writeStartObject();
-            json.writeStringProperty("path", path.toString());
+            if (key == null) {
+                json.writeStringProperty("path", path.toString());
+            } else {
+                json.writeBinaryProperty("key", key.array());
+            }
             if (!value.equals(Value.NONE)) {
-                String text = textOrNull(value.bytes());
+                // With escapes, more text might not fit into a line.
+                boolean isLarge = key != null || value.size() > ElementCommand.VALUE_BYTES_MAX;
+                String text = isLarge ? null : textOrNull(value.bytes());
                 if (text == null) {
                     json.writeName("base64");
                     json.writeBinary(value.bytes());
@@ -72,6 +92,7 @@ record ElementJson(AbsolutePath path, Value value, long ttlMillis) {
      */
     static ElementJson parse(String line) {
         String path = null;
+        Key key = null;
         byte[] bytes = null;
         String contentType = null;
         long ttlMillis = 0;
@@ -91,6 +112,7 @@ record ElementJson(AbsolutePath path, Value value, long ttlMillis) {
                 }
                 switch (name) {
                     case "path" -> path = json.getString();
+                    case "key" -> key = Key.wrap(json.getBinaryValue());
                     case "text" -> bytes = whole(name, json.getString()).getBytes(StandardCharsets.UTF_8);
                     case "base64" -> bytes = json.getBinaryValue();
                     case "contentType" -> contentType = whole(name, json.getString());
@@ -106,8 +128,11 @@ record ElementJson(AbsolutePath path, Value value, long ttlMillis) {
         } catch (JacksonException e) {
             throw new IllegalArgumentException("invalid JSON: " + e.getOriginalMessage(), e);
         }
-        if (path == null) {
+        if (path == null && key == null) {
             throw new IllegalArgumentException("the path is missing");
+        }
+        if (key != null && (path != null || ttlMillis != 0)) {
+            throw new IllegalArgumentException("a line with a key can have neither a path nor a ttl");
         }
         if (ttlMillis < 0) {
             throw new IllegalArgumentException("ttl is negative");
@@ -115,7 +140,9 @@ record ElementJson(AbsolutePath path, Value value, long ttlMillis) {
         Value value = bytes == null && contentType == null
                 ? Value.NONE
                 : Value.of(bytes == null ? new byte[0] : bytes, contentType == null ? "" : contentType);
-        return new ElementJson(AbsolutePath.parse(path), value, ttlMillis);
+        return path == null
+                ? ofKey(Objects.requireNonNull(key), value)
+                : new ElementJson(AbsolutePath.parse(path), value, ttlMillis, null);
     }
 
     /** Refuses half of a surrogate pair, which would become "?" in UTF-8. */

@@ -5,6 +5,9 @@ import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.Key;
+import io.whatnot.core.model.KeyRecord;
+import io.whatnot.core.model.KeyResult;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Value;
@@ -15,21 +18,37 @@ import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** Exports a namespace page by page. All pages are read at the revision of the first page. */
+/**
+ * Exports a namespace page by page. All pages are read at the revision of the first page. Keys without a path are read
+ * afterwards, so they may be newer.
+ */
 public final class Export {
     private final Source source;
     private final String namespace;
+    private final boolean exists;
+    private final boolean holdsKeys;
 
-    public Export(Source source, String namespace) {
+    /** @param listed the namespace as the cluster lists it; null if it does not */
+    Export(Source source, String namespace, Result.@Nullable NamespaceView listed) {
         this.source = source;
         this.namespace = namespace;
+        this.exists = listed != null;
+        this.holdsKeys = listed != null && listed.holdsKeys();
+    }
+
+    public static Export of(Source source, String namespace) throws InterruptedException {
+        Result.NamespaceView listed = source.read(new Query.Namespaces(), Result.Namespaces.class).namespaces().stream()
+                .filter(each -> each.name().equals(namespace))
+                .findFirst()
+                .orElse(null);
+        return new Export(source, namespace, listed);
     }
 
     /** Fails if the namespace does not exist. Reads treat it as empty, which would hide a mistyped name. */
-    public void requireNamespace() throws InterruptedException {
-        Result.Namespaces all = source.read(new Query.Namespaces(), Result.Namespaces.class);
-        if (all.namespaces().stream().noneMatch(each -> each.name().equals(namespace))) {
+    public void requireNamespace() {
+        if (!exists) {
             throw new WhatnotException(
                     ErrorCode.NO_SUCH_NAMESPACE,
                     Outcome.NOT_APPLIED,
@@ -56,6 +75,7 @@ public final class Export {
                 count += write(element, lines);
             }
             if (!page.more()) {
+                count += holdsKeys ? writeKeysWithoutPath(lines) : 0;
                 lines.flush();
                 return count;
             }
@@ -69,11 +89,31 @@ public final class Export {
                 Result.Page.class);
     }
 
-    private static int write(ElementView element, Writer lines) throws IOException {
-        if (element.ephemeralSession() != 0) {
+    private long writeKeysWithoutPath(Writer lines) throws IOException, InterruptedException {
+        long count = 0;
+        Key after = Key.EMPTY;
+        KeyResult.Found page;
+        do {
+            page = (KeyResult.Found) source.read(new Query.KeysWithoutPath(namespace, after), Result.Keyed.class)
+                    .result();
+            for (KeyRecord record : page.records()) {
+                count += record.lease() == 0 ? write(ElementJson.ofKey(record.key(), record.value()), lines) : 0;
+                after = record.key();
+            }
+        } while (page.more());
+        return count;
+    }
+
+    /** A key with a lease is left out like an ephemeral element: nothing would ever delete its copy. */
+    private int write(ElementView element, Writer lines) throws IOException {
+        if (element.ephemeralSession() != 0 || (holdsKeys && element.ttlMillis() != 0)) {
             return 0;
         }
-        lines.write(new ElementJson(element.path(), element.value(), element.ttlMillis()).toJson());
+        return write(new ElementJson(element.path(), element.value(), element.ttlMillis(), null), lines);
+    }
+
+    private static int write(ElementJson element, Writer lines) throws IOException {
+        lines.write(element.toJson());
         lines.write('\n');
         return 1;
     }

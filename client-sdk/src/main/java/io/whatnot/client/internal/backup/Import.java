@@ -4,7 +4,11 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.Put;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.Errors;
+import io.whatnot.client.internal.session.Requests;
 import io.whatnot.core.input.LineReader;
+import io.whatnot.core.model.ElementCommand;
+import io.whatnot.core.model.Key;
+import io.whatnot.core.model.Result;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -17,13 +21,15 @@ public final class Import {
     private static final int IN_FLIGHT_MAX = 64;
 
     private final Namespace namespace;
+    private final Requests requests;
     private final Deque<Sent> inFlight = new ArrayDeque<>();
     private long count;
 
     private record Sent(long line, ElementJson element, CompletableFuture<?> done) {}
 
-    public Import(Namespace namespace) {
+    public Import(Namespace namespace, Requests requests) {
         this.namespace = namespace;
+        this.requests = requests;
     }
 
     public long readFrom(InputStream in) throws IOException, InterruptedException {
@@ -59,6 +65,11 @@ public final class Import {
     }
 
     private CompletableFuture<?> put(ElementJson element) {
+        Key key = element.key();
+        if (key != null) {
+            return requests.command(
+                    "", new ElementCommand.PutKey(namespace.name(), key, element.value()), Result.Written.class);
+        }
         String path = element.path().toString();
         Put how = element.ttlMillis() == 0 ? Put.with() : Put.with().ttl(Duration.ofMillis(element.ttlMillis()));
         return namespace.putAsync(path, element.value(), how);

@@ -17,6 +17,7 @@ import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.Key;
 import io.whatnot.core.model.NamespaceCommand;
 import io.whatnot.core.model.Permission;
 import io.whatnot.core.model.PoolCommand;
@@ -169,7 +170,7 @@ public final class Restore {
                         break;
                     }
                     Command command = command(line, text, namespace);
-                    if (command instanceof NamespaceCommand.Create create) {
+                    if (command instanceof NamespaceCommand create) {
                         namespace = create.namespace();
                     }
                     receiver.take(lines.number(), line, command);
@@ -239,6 +240,7 @@ public final class Restore {
             }
             case "grant" -> new AccessCommand.GrantRole(line.text("user"), line.text("grant"));
             case "namespace" -> new NamespaceCommand.Create(line.text("namespace"));
+            case "keyNamespace" -> new NamespaceCommand.CreateForKeys(line.text("keyNamespace"));
             case "deadlockBreak" -> new AdminCommand.SwitchDeadlockBreak(namespace, line.truth("deadlockBreak"));
             case "pool" ->
                 new PoolCommand.Create(
@@ -246,7 +248,7 @@ public final class Restore {
             case "prune" ->
                 new PruneCommand.SetPolicy(
                         namespace, path(line, "prune"), line.number("idleAfter"), line.truth("retainValues"), 0);
-            case "path" -> element(ElementJson.parse(text), namespace);
+            case "path", "key" -> element(ElementJson.parse(text), namespace);
             default -> throw new IllegalArgumentException("a backup has no \"" + line.kind() + "\"");
         };
     }
@@ -263,7 +265,10 @@ public final class Restore {
     }
 
     private static Command element(ElementJson element, String namespace) {
-        return put(namespace, element.path(), element.value(), element.ttlMillis());
+        Key key = element.key();
+        return key == null
+                ? put(namespace, element.path(), element.value(), element.ttlMillis())
+                : new ElementCommand.PutKey(namespace, key, element.value());
     }
 
     private static ElementCommand.Put put(String namespace, AbsolutePath path, Value value, long ttlMillis) {

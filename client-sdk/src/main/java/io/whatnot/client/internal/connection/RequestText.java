@@ -29,7 +29,7 @@ public final class RequestText {
         } else if (command instanceof Transaction transaction) {
             return "run the transaction in " + transaction.namespace();
         } else if (command instanceof NamespaceCommand change) {
-            return (change instanceof NamespaceCommand.Create ? "create namespace " : "drop namespace ")
+            return (change instanceof NamespaceCommand.Drop ? "drop namespace " : "create namespace ")
                     + change.namespace();
         } else if (command instanceof PoolCommand change) {
             String what = change instanceof PoolCommand.Create
@@ -57,6 +57,8 @@ public final class RequestText {
         String place = at(change.path(), change.namespace());
         if (change instanceof ElementCommand.Put) {
             return "put " + place;
+        } else if (change instanceof ElementCommand.PutKey) {
+            return "put a key below " + place;
         } else if (change instanceof ElementCommand.Register) {
             return "register " + place;
         } else if (change instanceof ElementCommand.RegisterUnique) {
@@ -142,6 +144,8 @@ public final class RequestText {
             return "list the pools in " + pools.namespace();
         } else if (query instanceof Query.PrunePolicies policies) {
             return "list the prune policies in " + policies.namespace();
+        } else if (query instanceof Query.KeysWithoutPath keys) {
+            return "list the keys without a path in " + keys.namespace();
         } else if (query instanceof Query.Sessions) {
             return "list the sessions";
         } else if (query instanceof Query.SessionTrace trace) {

@@ -9,6 +9,7 @@ import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
+import io.whatnot.core.model.Key;
 import io.whatnot.core.model.KeyCommand;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
@@ -39,6 +40,7 @@ final class RequestTextTest {
             new ElementCommand.Register("shop", A, 0),
             new ElementCommand.RegisterUnique("shop", A, Value.NONE, 0),
             new ElementCommand.Put("shop", A, Value.of("secret text"), 0, false, ANY, 0),
+            new ElementCommand.PutKey("shop", Key.of("/a"), Value.of("secret text")),
             new ElementCommand.Delete("shop", A, true, ANY, 0),
             new Transaction("shop", List.of(), List.of(new Transaction.Operation.Get(A)), List.of()),
             new SessionCommand.Open(new Secret(1, 2), 10_000, "ann"),
@@ -50,6 +52,7 @@ final class RequestTextTest {
             new LeaseCommand.Release(5),
             new LeaseCommand.Cancel(5),
             new NamespaceCommand.Create("shop"),
+            new NamespaceCommand.CreateForKeys("keys"),
             new NamespaceCommand.Drop("shop"),
             new PoolCommand.Create("shop", A, 3, false, false, 0),
             new PoolCommand.Resize("shop", A, 3, 0),
@@ -78,6 +81,7 @@ final class RequestTextTest {
             new Query.Get("shop", A),
             new Query.Closest("shop", A),
             new Query.List("shop", A, false, false, A, 10, 0),
+            new Query.KeysWithoutPath("shop", Key.EMPTY),
             new Query.Namespaces(),
             new Query.Locks("shop", A, Scope.PREFIX, 10),
             new Query.Pool("shop", A, 10),

@@ -19,6 +19,7 @@ import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.model.Transaction;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.Trees;
 import io.whatnot.core.state.Viewer;
 import io.whatnot.core.state.tree.Element;
 import io.whatnot.core.time.Scheduler;
@@ -184,7 +185,7 @@ public final class MemoryLimit {
             Element before = find(state, viewer, put);
             return before == null || before.value().size() < put.value().size();
         }
-        return command instanceof ElementCommand.RegisterUnique;
+        return command instanceof ElementCommand.RegisterUnique || command instanceof ElementCommand.PutKey;
     }
 
     /** Every put adds to the history. */
@@ -198,8 +199,7 @@ public final class MemoryLimit {
     /** The refusal must not tell a user without the right whether an element exists, or how large it is. */
     private static @Nullable Element find(State state, Viewer viewer, ElementCommand command) {
         return viewer.mayWrite(command.namespace(), command.path())
-                        && state.elements().hasNamespace(command.namespace())
-                ? state.elements().get(command.namespace(), command.path())
+                ? Trees.get(state, command.namespace(), command.path())
                 : null;
     }
 

@@ -128,7 +128,7 @@ public final class EventHistory {
     private void forgetOldest() {
         Chunk oldest = chunks.element();
         ByteBuffer header = header(oldest);
-        floor = header.getLong();
+        raiseFloor(header.getLong());
         int size = header.getInt();
         events -= header.getInt();
         oldest.start += HEADER_BYTES + size;
@@ -165,6 +165,11 @@ public final class EventHistory {
     /** The oldest revision after which a watch can resume. */
     public long floor() {
         return floor;
+    }
+
+    /** Records that events up to this revision are missing. */
+    void raiseFloor(long revision) {
+        floor = Math.max(floor, revision);
     }
 
     /** How much memory the events take. */

@@ -2,6 +2,7 @@ package io.whatnot.core.engine.watch;
 
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.state.Applied;
+import io.whatnot.core.state.KeyRevision;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -31,10 +32,15 @@ final class EventQueue {
     record Entry(
             long revision,
             List<WatchEvent> events,
+            List<KeyRevision> keys,
             List<Applied.Dropped> dropped,
             List<Applied.AccessChange> accessChanges,
             long bytes)
-            implements Item {}
+            implements Item {
+        private int count() {
+            return events.size() + keys.size();
+        }
+    }
 
     /** Marks dropped events, up to a revision. */
     static final class Gap implements Item {
@@ -77,14 +83,24 @@ final class EventQueue {
             size += event.value() == null ? 0 : event.value().size();
             size += event.previous() == null ? 0 : event.previous().size();
         }
+        for (KeyRevision keys : applied.keyRevisions()) {
+            size += keys.bytes();
+        }
         if (bytes.get() > bytesMax) {
             skipTo(applied.revision());
             return;
         }
         last = null;
-        events.addAndGet(applied.events().size());
+        Entry entry = new Entry(
+                applied.revision(),
+                applied.events(),
+                applied.keyRevisions(),
+                applied.dropped(),
+                applied.accessChanges(),
+                size);
+        events.addAndGet(entry.count());
         bytes.addAndGet(size);
-        items.add(new Entry(applied.revision(), applied.events(), applied.dropped(), applied.accessChanges(), size));
+        items.add(entry);
     }
 
     /** Marks all events up to {@code revision} as lost, except those already queued. */
@@ -118,7 +134,7 @@ final class EventQueue {
     Item poll() {
         Item next = items.poll();
         if (next instanceof Entry entry) {
-            events.addAndGet(-entry.events.size());
+            events.addAndGet(-entry.count());
             bytes.addAndGet(-entry.bytes);
         }
         return next;

@@ -4,6 +4,7 @@ import io.whatnot.core.engine.HeapBudget;
 import io.whatnot.core.engine.watch.EventHistory.Changes;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.state.Applied;
+import io.whatnot.core.state.KeyRevision;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -11,7 +12,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The histories of all namespaces on this node. Each has its own limits, so a busy namespace does not evict the events
@@ -42,12 +42,15 @@ public final class Histories {
     /** The dropped namespaces, oldest first. */
     private final Set<String> dropped = new LinkedHashSet<>();
 
+    private final RecentKeyRevisions keys;
+
     private long bytes;
     /** The floor for namespaces without a history. */
     private long floor;
 
     public Histories(Bounds bounds) {
         this.bounds = bounds;
+        this.keys = new RecentKeyRevisions(bounds.eventsMax, bounds.bytesMax);
     }
 
     /** Discards all histories. Events up to {@code revision} are no longer available. */
@@ -55,6 +58,7 @@ public final class Histories {
         floor = revision;
         histories.clear();
         dropped.clear();
+        keys.clear();
         bytes = 0;
     }
 
@@ -63,8 +67,7 @@ public final class Histories {
         List<Dispatch> added = byRevision(events);
         drops.forEach(drop -> markDropped(added, drop));
         for (Dispatch dispatch : added) {
-            EventHistory history = histories.computeIfAbsent(
-                    dispatch.namespace, n -> new EventHistory(n, floor, bounds.eventsMax, bounds.bytesMax));
+            EventHistory history = historyOf(dispatch.namespace);
             bytes -= history.bytes();
             history.add(dispatch.changes);
             bytes += history.bytes();
@@ -81,6 +84,24 @@ public final class Histories {
             forgetFirstDropped();
         }
         return added;
+    }
+
+    /** Adds changes of keys. A watch can't resume before a revision that is too large, or that was discarded. */
+    void addKeys(KeyRevision added) {
+        if (added.isTooLarge()) {
+            historyOf(added.namespace()).raiseFloor(added.revision());
+            return;
+        }
+        keys.add(added);
+        for (KeyRevision gone = keys.removeExcess(); gone != null; gone = keys.removeExcess()) {
+            if (gone.revision() > floor(gone.namespace())) {
+                historyOf(gone.namespace()).raiseFloor(gone.revision());
+            }
+        }
+    }
+
+    private EventHistory historyOf(String namespace) {
+        return histories.computeIfAbsent(namespace, n -> new EventHistory(n, floor, bounds.eventsMax, bounds.bytesMax));
     }
 
     private static List<Dispatch> byRevision(List<WatchEvent> events) {
@@ -160,10 +181,10 @@ public final class Histories {
         return bytes;
     }
 
-    /** The history of a namespace, or null if nothing has happened there. */
-    @Nullable
-    EventHistory of(String namespace) {
-        return histories.get(namespace);
+    /** Reads the changes of a namespace after a revision. The reader is valid only until the next addition. */
+    HistoryReader after(String namespace, long revision) {
+        EventHistory history = histories.get(namespace);
+        return new HistoryReader(history == null ? null : history.after(revision), keys.after(namespace, revision));
     }
 
     /** The oldest revision after which a watch can resume. */

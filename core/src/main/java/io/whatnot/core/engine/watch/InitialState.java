@@ -4,6 +4,8 @@ import io.whatnot.core.engine.read.HeldStates;
 import io.whatnot.core.protocol.CommonCodec;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.Trees;
+import io.whatnot.core.state.tree.Element;
 import io.whatnot.core.state.tree.Elements;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,20 +34,19 @@ final class InitialState {
     }
 
     private static Iterator<Elements.Placed> covered(State state, Watch watch) {
-        Elements elements = state.elements();
-        if (!elements.hasNamespace(watch.namespace)) {
+        if (!state.elements().hasNamespace(watch.namespace)) {
             return Collections.emptyIterator();
         }
         List<Elements.Placed> own = new ArrayList<>();
-        Elements.Placed closest = elements.closest(watch.namespace, watch.path);
-        if (closest.path().equals(watch.path)) {
-            own.add(closest);
+        Element itself = Trees.get(state, watch.namespace, watch.path);
+        if (itself != null) {
+            own.add(new Elements.Placed(watch.path, itself));
         }
         if (!watch.recursive) {
             return own.iterator();
         }
         Iterator<Elements.Placed> first = own.iterator();
-        Iterator<Elements.Placed> below = elements.below(watch.namespace, watch.path, true, watch.path);
+        Iterator<Elements.Placed> below = Trees.below(state, watch.namespace, watch.path, true, watch.path);
         return new Iterator<>() {
             @Override
             public boolean hasNext() {

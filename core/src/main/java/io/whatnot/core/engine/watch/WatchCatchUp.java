@@ -87,15 +87,14 @@ final class WatchCatchUp {
                 index.add(namespace, watch.path, watch.recursive, watch);
             }
         }
-        EventHistory history = histories.of(namespace);
         while (!index.isEmpty() && connection.hasRoom()) {
             List<Watch> reading = new ArrayList<>();
             index.all(namespace, reading::add);
             long reached =
                     reading.stream().mapToLong(watch -> watch.cursor).min().orElseThrow();
-            EventHistory.Reader reader = history == null ? null : history.after(reached);
+            HistoryReader reader = histories.after(namespace, reached);
             for (int i = 0; i < TURN && connection.hasRoom(); i++) {
-                Changes next = reader == null ? null : reader.next();
+                Changes next = reader.next();
                 if (next == null) {
                     index.all(namespace, this::goLive);
                     return;

@@ -11,6 +11,7 @@ import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.Applied;
+import io.whatnot.core.state.KeyRevision;
 import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
 import io.whatnot.core.time.Scheduler;
@@ -20,6 +21,7 @@ import io.whatnot.core.wire.Peer;
 import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.core.wire.UnreadBytes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -126,7 +128,10 @@ public final class WatchHub {
     public void applied(Applied applied) {
         long epoch = Revision.epochOf(applied.revision());
         boolean changesAccess = !applied.accessChanges().isEmpty();
-        boolean isSilent = applied.events().isEmpty() && applied.dropped().isEmpty() && !changesAccess;
+        boolean isSilent = applied.events().isEmpty()
+                && applied.keyRevisions().isEmpty()
+                && applied.dropped().isEmpty()
+                && !changesAccess;
         if (epoch != Revision.epochOf(added)) {
             // Changes sent in an earlier epoch may have been lost, so all watches must restart.
             // Revisions below an elastic epoch's first one are those of another cluster.
@@ -138,7 +143,7 @@ public final class WatchHub {
             return;
         }
         counters.add(Counter.EVENTS, applied.events().size());
-        if (!applied.events().isEmpty() && applied.events().get(0).revision().epoch() != epoch) {
+        if (hasEventsBefore(epoch, applied)) {
             queue.skipTo(applied.revision()); // the epoch began in the middle of the entry
         } else {
             queue.add(applied);
@@ -150,12 +155,24 @@ public final class WatchHub {
         }
     }
 
+    private static boolean hasEventsBefore(long epoch, Applied applied) {
+        List<KeyRevision> keys = applied.keyRevisions();
+        return (!applied.events().isEmpty()
+                        && applied.events().get(0).revision().epoch() != epoch)
+                || (!keys.isEmpty() && Revision.epochOf(keys.get(0).revision()) != epoch);
+    }
+
     private boolean concernsWatches(Applied applied) {
         if (watches.live.isEmpty()) {
             return false;
         }
         if (!applied.dropped().isEmpty()) {
             return true;
+        }
+        for (KeyRevision keys : applied.keyRevisions()) {
+            if (watches.live.hasAny(keys.namespace())) {
+                return true;
+            }
         }
         for (WatchEvent event : applied.events()) {
             if (watches.live.hasMatching(event.namespace(), event.path(), event.change())) {
@@ -197,7 +214,7 @@ public final class WatchHub {
                     leaveAllBehind(); // sending many events in batches from the history is faster
                 }
                 try {
-                    dispatch(histories.add(entry.events(), entry.dropped()), entry.accessChanges());
+                    dispatch(store(entry), entry.accessChanges());
                     dispatched = Math.max(dispatched, entry.revision());
                 } catch (RuntimeException | AssertionError | StackOverflowError bug) {
                     LOG.error(
@@ -208,6 +225,26 @@ public final class WatchHub {
             }
         }
         dispatched = Math.max(dispatched, upTo);
+    }
+
+    /** Adds an entry to the histories, and returns what the live watches may need of it, in order. */
+    private List<Histories.Dispatch> store(EventQueue.Entry entry) {
+        List<Histories.Dispatch> stored = histories.add(entry.events(), entry.dropped());
+        int others = stored.size();
+        for (KeyRevision keys : entry.keys()) {
+            histories.addKeys(keys);
+            if (watches.live.hasAny(keys.namespace())) {
+                if (keys.isTooLarge()) {
+                    leaveAllBehind(); // the history then ends the watches of this namespace
+                } else {
+                    stored.add(new Histories.Dispatch(keys.namespace(), RecentKeyRevisions.changesOf(keys)));
+                }
+            }
+        }
+        if (others > 0 && stored.size() > others) {
+            stored.sort(Comparator.comparingLong(dispatch -> dispatch.changes().revision()));
+        }
+        return stored;
     }
 
     /** Sends an entry's events to the live watches. A change of rights already applies to its own revision. */

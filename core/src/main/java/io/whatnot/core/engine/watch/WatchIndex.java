@@ -122,6 +122,11 @@ final class WatchIndex<W> {
         return false;
     }
 
+    /** Whether a namespace has a watch. Thread-safe. */
+    boolean hasAny(String namespace) {
+        return namespaces.containsKey(namespace);
+    }
+
     /** Whether there are no watches. Thread-safe. */
     boolean isEmpty() {
         return namespaces.isEmpty();

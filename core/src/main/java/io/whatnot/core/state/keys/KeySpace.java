@@ -84,6 +84,12 @@ public final class KeySpace {
         return records.get(key);
     }
 
+    /** The lowest key that is not below {@code from}; null if there is none. */
+    public @Nullable Key firstKeyFrom(Key from) {
+        Iterator<OrderedMap.Entry<Key, KeyRecord>> entries = records.iterator(from, true);
+        return entries.hasNext() ? entries.next().key() : null;
+    }
+
     /** The keys of a range, in byte order. */
     public Iterator<KeyRecord> records(KeyRange range) {
         return new Walk(range);

@@ -234,10 +234,11 @@ public final class Elements {
 
     /** Refuses if what is at the path does not meet the condition. */
     public @Nullable Refused refuseUnless(Condition condition, String namespace, AbsolutePath path) {
-        if (condition.equals(Condition.NONE)) {
-            return null;
-        }
-        Element present = get(namespace, path);
+        return condition.equals(Condition.NONE) ? null : refuseUnless(condition, path, get(namespace, path));
+    }
+
+    /** Refuses unless {@code present}, which is at the path, meets the condition. */
+    public static @Nullable Refused refuseUnless(Condition condition, AbsolutePath path, @Nullable Element present) {
         if (condition.ifAbsent() && present != null) {
             return new Refused(
                     ErrorCode.ELEMENT_EXISTS,

@@ -47,6 +47,7 @@ class EveryRequestHasARuleTest {
             AdminCommand.SwitchDeadlockBreak denied
             ElementCommand.Delete denied
             ElementCommand.Put denied adds
+            ElementCommand.PutKey denied adds
             ElementCommand.Register denied adds
             ElementCommand.RegisterUnique denied adds
             KeyCommand.Compact denied
@@ -60,6 +61,7 @@ class EveryRequestHasARuleTest {
             LeaseCommand.Release
             LeaseCommand.Renew
             NamespaceCommand.Create denied adds
+            NamespaceCommand.CreateForKeys denied adds
             NamespaceCommand.Drop denied
             PoolCommand.Create denied adds
             PoolCommand.Remove denied
@@ -79,6 +81,7 @@ class EveryRequestHasARuleTest {
             Query.Closest
             Query.Explain denied
             Query.Get denied
+            Query.KeysWithoutPath denied
             Query.List denied
             Query.Locks denied
             Query.Namespaces
