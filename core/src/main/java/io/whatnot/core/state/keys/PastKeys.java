@@ -4,11 +4,11 @@ import io.whatnot.core.model.Key;
 import io.whatnot.core.model.KeyChange;
 import io.whatnot.core.model.KeyRange;
 import io.whatnot.core.model.KeyRecord;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
-import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,9 +20,10 @@ final class PastKeys implements Iterator<KeyRecord> {
 
     private final long revision;
     private final Iterator<KeyRecord> current;
-    private final List<KeyRecord> replaced = new ArrayList<>();
+    /** A heap, because a page takes only the first few. */
+    private final Queue<KeyRecord> replaced = new PriorityQueue<>(BY_KEY);
+
     private final long count;
-    private int replacedTaken;
     private @Nullable KeyRecord nextCurrent;
 
     PastKeys(KeySpace space, KeyRange range, long revision, KeyBudget budget) {
@@ -39,7 +40,6 @@ final class PastKeys implements Iterator<KeyRecord> {
                 }
             }
         }
-        replaced.sort(BY_KEY);
         count = space.count(range) - added;
         current = space.records(range);
         advance();
@@ -52,15 +52,14 @@ final class PastKeys implements Iterator<KeyRecord> {
 
     @Override
     public boolean hasNext() {
-        return nextCurrent != null || replacedTaken < replaced.size();
+        return nextCurrent != null || !replaced.isEmpty();
     }
 
     @Override
     public KeyRecord next() {
         KeyRecord record = nextCurrent;
-        if (replacedTaken < replaced.size()
-                && (record == null || BY_KEY.compare(replaced.get(replacedTaken), record) < 0)) {
-            return replaced.get(replacedTaken++);
+        if (!replaced.isEmpty() && (record == null || BY_KEY.compare(replaced.element(), record) < 0)) {
+            return replaced.remove();
         }
         if (record == null) {
             throw new NoSuchElementException();
