@@ -25,7 +25,9 @@ import io.whatnot.core.engine.read.LastKnownState;
 import io.whatnot.core.engine.read.Reader;
 import io.whatnot.core.engine.waits.WaitHistory;
 import io.whatnot.core.engine.watch.Histories;
+import io.whatnot.core.engine.watch.WatchControl;
 import io.whatnot.core.engine.watch.WatchHub;
+import io.whatnot.core.engine.watch.WatchSink;
 import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Query;
@@ -269,6 +271,11 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     /** A client opens a watch stream. */
     public FrameListener<V1.WatchFrame> watch(FrameStream<V1.WatchReply> stream, Peer peer) {
         return new FirstFrameTimeout<>(watchHub.open(stream, peer), stream, scheduler, counters);
+    }
+
+    /** Starts a watch for code of this node. The sink hears that it has started, or why not. */
+    public WatchControl watch(V1.StartWatch start, Peer peer, WatchSink sink) {
+        return watchHub.watch(start, peer, sink);
     }
 
     /** Tracks the bytes that clients have not read. Code that answers outside this engine's streams must use it too. */

@@ -14,14 +14,15 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.whatnot.core.engine.Engine;
+import io.whatnot.core.engine.watch.WatchControl;
+import io.whatnot.core.engine.watch.WatchSink;
 import io.whatnot.core.protocol.v1.V1;
-import io.whatnot.core.wire.FrameListener;
-import io.whatnot.core.wire.FrameStream;
 import io.whatnot.core.wire.Peer;
 import io.whatnot.core.wire.StreamFailure;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Streams a watch as server-sent events (HTML standard, 9.2). Each event contains a WatchReply. Progress is sent twice
@@ -31,19 +32,21 @@ import java.util.concurrent.TimeUnit;
  * that does not read costs little memory, and a browser that watches a busy cluster costs little time. It falls behind,
  * and is eventually notified that events are missing.
  */
-final class WatchEvents implements FrameStream<V1.WatchReply> {
+final class WatchEvents implements WatchSink {
     private static final long CREDIT_BYTES = 1 << 20;
     private static final long BYTES_A_SECOND_MAX = 512 << 10;
-    private static final long WATCH = 1;
 
     private final Channel channel;
-    private final FrameListener<V1.WatchFrame> engine;
+    private final WatchControl watch;
+    private final AtomicLong unreadBytes = new AtomicLong();
+    /** Whether the hub has found the connection full, and waits to be resumed. */
+    private volatile boolean isRoomWanted;
     /** When the bytes sent so far would finish at the maximum rate. Used only on the event loop. */
     private long paidUntilNanos = System.nanoTime();
 
-    private WatchEvents(Engine engine, Peer peer, Channel channel) {
+    private WatchEvents(Engine engine, Peer peer, V1.StartWatch start, Channel channel) {
         this.channel = channel;
-        this.engine = engine.watch(this, peer);
+        this.watch = engine.watch(start, peer, this); // only the event loop, on which this runs, reads the field
     }
 
     /** Responds with a watch that lasts as long as the connection. Call it on the connection's event loop. */
@@ -63,59 +66,83 @@ final class WatchEvents implements FrameStream<V1.WatchReply> {
             }
         });
         channel.config().setAutoRead(true); // needed to detect a closed connection
-        WatchEvents events = new WatchEvents(engine, peer, channel);
-        channel.closeFuture().addListener(closed -> events.engine.closed(StreamFailure.CLOSED));
-        events.engine.frame(V1.WatchFrame.newBuilder()
-                .setHello(V1.Hello.newBuilder().setClient("http"))
-                .addCalls(V1.WatchCall.newBuilder().setWatch(WATCH).setStart(watch.setCredit(CREDIT_BYTES)))
-                .build());
-    }
-
-    /** Only the event loop may send frames. Netty queues the writes of other threads, which would change the order. */
-    @Override
-    public Executor eventLoop() {
-        return channel.eventLoop();
+        WatchEvents events =
+                new WatchEvents(engine, peer, watch.setCredit(CREDIT_BYTES).build(), channel);
+        channel.closeFuture().addListener(closed -> events.watch.close());
     }
 
     @Override
-    public boolean isReady() {
-        return channel.isWritable();
+    public boolean hasRoom() {
+        if (!isFull()) {
+            return true;
+        }
+        isRoomWanted = true;
+        return !isFull(); // the last write may have ended in the meantime
+    }
+
+    private boolean isFull() {
+        long bytes = unreadBytes.get();
+        return bytes >= CREDIT_BYTES || (bytes > 0 && !channel.isWritable());
     }
 
     @Override
-    public void send(V1.WatchReply frame) {
-        byte[] event = ("data: " + Json.of(frame) + "\n\n").getBytes(StandardCharsets.UTF_8);
+    public void send(V1.WatchReply reply) {
+        unreadBytes.addAndGet(reply.getSerializedSize());
+        onEventLoop(() -> write(reply)); // the hub's thread has no time for JSON
+    }
+
+    private void write(V1.WatchReply reply) {
+        byte[] event = ("data: " + Json.of(reply) + "\n\n").getBytes(StandardCharsets.UTF_8);
+        int bytes = reply.getSerializedSize();
+        boolean usesCredit = reply.hasState() || reply.hasEvents();
         channel.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(event)))
                 .addListener(written -> {
+                    unreadBytes.addAndGet(-bytes);
                     if (written.isSuccess()) {
-                        taken(frame);
+                        taken(usesCredit ? bytes : 0);
                     }
                 });
-        if (frame.hasEnded()) {
+        if (reply.hasEnded()) {
             close();
         }
     }
 
-    private void taken(V1.WatchReply frame) {
-        if (frame.hasState() || frame.hasEvents()) {
-            long bytes = frame.getSerializedSize();
-            V1.WatchFrame credit = V1.WatchFrame.newBuilder()
-                    .addCalls(V1.WatchCall.newBuilder().setWatch(WATCH).setCredit(bytes))
-                    .build();
+    private void taken(long bytes) {
+        if (bytes > 0) {
             long now = System.nanoTime();
             paidUntilNanos = Math.max(now, paidUntilNanos) + TimeUnit.SECONDS.toNanos(bytes) / BYTES_A_SECOND_MAX;
-            channel.eventLoop().schedule(() -> engine.frame(credit), paidUntilNanos - now, TimeUnit.NANOSECONDS);
+            channel.eventLoop().schedule(() -> watch.addCredit(bytes), paidUntilNanos - now, TimeUnit.NANOSECONDS);
         }
-        engine.ready();
+        if (isRoomWanted) {
+            isRoomWanted = false;
+            watch.resume();
+        }
     }
 
     @Override
-    public void close() {
-        channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT).addListener(written -> channel.close());
+    public long unreadBytes() {
+        return unreadBytes.get();
     }
 
     @Override
     public void fail(StreamFailure why) {
-        close();
+        onEventLoop(() -> {
+            close();
+            if (!channel.isWritable()) {
+                channel.close(); // a browser that does not read would keep the memory for good
+            }
+        });
+    }
+
+    private void onEventLoop(Runnable task) {
+        try {
+            channel.eventLoop().execute(task);
+        } catch (RejectedExecutionException stopped) {
+            // The server has stopped, and has closed the connection.
+        }
+    }
+
+    private void close() {
+        channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT).addListener(written -> channel.close());
     }
 }

@@ -11,10 +11,13 @@ import java.util.ArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The protocol of a watch stream: takes a client's frames, and runs their calls on the hub's thread. */
+/** Takes the calls of clients, in frames of our protocol or from code of this node, and runs them on the hub's thread. */
 final class WatchCalls {
     /** The maximum number of unprocessed frames per connection. */
     private static final int FRAMES_WAITING_MAX = 10_000;
+
+    /** The id of a watch that has its connection to itself. */
+    private static final long ONLY_WATCH = 1;
 
     private final String clusterName;
     private final OpenWatches watches;
@@ -39,7 +42,9 @@ final class WatchCalls {
     }
 
     /** Returns the listener for the frames of a new connection. */
-    FrameListener<V1.WatchFrame> listener(WatchConnection connection, FrameStream<V1.WatchReply> stream) {
+    FrameListener<V1.WatchFrame> listener(
+            WatchConnection connection, FrameSink sink, FrameStream<V1.WatchReply> stream) {
+        sink.whenRoomIsBack(() -> resume(connection));
         return new FrameListener<>() {
             private final AtomicInteger framesWaiting = new AtomicInteger();
             private boolean greeted;
@@ -58,28 +63,25 @@ final class WatchCalls {
                 }
                 executor.execute(() -> {
                     framesWaiting.decrementAndGet();
-                    frame.getCallsList().forEach(call -> call(connection, call));
+                    frame.getCallsList().forEach(call -> call(connection, sink, call));
                 });
             }
 
             @Override
             public void ready() {
-                connection.ready();
+                sink.ready();
             }
 
             @Override
             public void closed(StreamFailure why) {
-                connection.closed();
-                executor.execute(() -> {
-                    watches.connections.remove(connection);
-                    new ArrayList<>(connection.watches.values()).forEach(watches::forget);
-                });
+                sink.closed();
+                close(connection);
             }
         };
     }
 
-    private void call(WatchConnection connection, V1.WatchCall call) {
-        if (connection.leavesAnswersUnread()) {
+    private void call(WatchConnection connection, FrameSink sink, V1.WatchCall call) {
+        if (sink.leavesAnswersUnread()) {
             connection.cutOff(new StreamFailure(
                     StreamFailure.Kind.TOO_SLOW, "the client starts watches and does not read the answers"));
         }
@@ -88,13 +90,7 @@ final class WatchCalls {
         }
         switch (call.getKindCase()) {
             case START -> starts.start(connection, call.getWatch(), call.getStart());
-            case CREDIT -> {
-                Watch watch = connection.watches.get(call.getWatch());
-                if (watch != null) {
-                    watch.addCredit(call.getCredit());
-                    catchingUp.serveLater(connection);
-                }
-            }
+            case CREDIT -> credit(connection, call.getWatch(), call.getCredit());
             case STOP -> {
                 Watch watch = connection.watches.get(call.getWatch());
                 if (watch != null) {
@@ -103,5 +99,46 @@ final class WatchCalls {
             }
             case KIND_NOT_SET -> counters.count(Counter.MALFORMED_CALLS);
         }
+    }
+
+    /** Starts the only watch of a new connection. */
+    WatchControl start(WatchConnection connection, V1.StartWatch start) {
+        executor.execute(() -> starts.start(connection, ONLY_WATCH, start));
+        return new WatchControl() {
+            @Override
+            public void addCredit(long bytes) {
+                executor.execute(() -> credit(connection, ONLY_WATCH, bytes));
+            }
+
+            @Override
+            public void resume() {
+                WatchCalls.this.resume(connection);
+            }
+
+            @Override
+            public void close() {
+                WatchCalls.this.close(connection);
+            }
+        };
+    }
+
+    private void credit(WatchConnection connection, long id, long bytes) {
+        Watch watch = connection.watches.get(id);
+        if (watch != null) {
+            watch.addCredit(bytes);
+            catchingUp.serveLater(connection);
+        }
+    }
+
+    private void resume(WatchConnection connection) {
+        executor.execute(() -> catchingUp.serve(connection));
+    }
+
+    private void close(WatchConnection connection) {
+        connection.closed();
+        executor.execute(() -> {
+            watches.connections.remove(connection);
+            new ArrayList<>(connection.watches.values()).forEach(watches::forget);
+        });
     }
 }

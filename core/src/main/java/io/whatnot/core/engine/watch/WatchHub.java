@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * <p>All events of a revision are sent together, whatever their size. So a watch's credit and a connection's buffer
  * limit can be exceeded by at most one revision.
  *
- * <p>This class dispatches events and sends progress. {@link WatchCalls} reads the clients' frames, {@link WatchStarts}
+ * <p>This class dispatches events and sends progress. {@link WatchCalls} takes the clients' calls, {@link WatchStarts}
  * starts their watches, and {@link WatchCatchUp} serves the watches that are behind.
  */
 public final class WatchHub {
@@ -343,14 +343,23 @@ public final class WatchHub {
 
     /** A client has opened a watch stream. */
     public FrameListener<V1.WatchFrame> open(FrameStream<V1.WatchReply> stream, Peer peer) {
-        WatchConnection connection = new WatchConnection(
-                stream, peer, clusterId, counters, unread, itself -> executor.execute(() -> catchingUp.serve(itself)));
+        FrameSink sink = new FrameSink(stream);
+        return calls.listener(connect(sink, peer), sink, stream);
+    }
+
+    /** Starts a watch for code of this node. */
+    public WatchControl watch(V1.StartWatch start, Peer peer, WatchSink sink) {
+        return calls.start(connect(sink, peer), start);
+    }
+
+    private WatchConnection connect(WatchSink sink, Peer peer) {
+        WatchConnection connection = new WatchConnection(sink, peer, clusterId, counters, unread);
         executor.execute(() -> {
             watches.connections.add(connection);
             if (progressTimer == null) {
                 scheduleProgress();
             }
         });
-        return calls.listener(connection, stream);
+        return connection;
     }
 }

@@ -59,7 +59,7 @@ class WatchCatchUpTest {
             node.settle();
         }
         long waited = waiting(client);
-        assertThat(waited).isBetween(WatchConnection.ROOM_BYTES, WatchConnection.ROOM_BYTES + 200_000);
+        assertThat(waited).isBetween(FrameSink.ROOM_BYTES, FrameSink.ROOM_BYTES + 200_000);
     }
 
     /** How much waited: what goes out at once when the client reads again, before the hub can do anything. */
@@ -376,7 +376,7 @@ class WatchCatchUpTest {
         node.settle();
         long waited = waiting(client);
         long revisionBytes = 49 * 61_000L;
-        assertThat(waited).isLessThan(WatchConnection.ROOM_BYTES + revisionBytes);
+        assertThat(waited).isLessThan(FrameSink.ROOM_BYTES + revisionBytes);
 
         node.settle();
         for (int depth = 0; depth < 49; depth++) {

@@ -89,12 +89,11 @@ final class WatchRightsTest {
 
     private static Watch watchOfAnn(String path, boolean recursive) {
         WatchConnection connection = new WatchConnection(
-                new FakeStream<>(),
+                new FrameSink(new FakeStream<>()),
                 Peer.ofUser("ann"),
                 () -> 0,
                 new Counters(),
-                new UnreadBytes(Long.MAX_VALUE),
-                itself -> {});
+                new UnreadBytes(Long.MAX_VALUE));
         return Watch.of(
                 connection,
                 1,
