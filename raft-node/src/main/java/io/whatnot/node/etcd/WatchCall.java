@@ -32,12 +32,14 @@ final class WatchCall implements EtcdCall.Listener<WatchRequest> {
 
     private boolean haveRequestsEnded;
 
-    private WatchCall(EtcdCall call, KeyService keys, Headers headers) {
+    private WatchCall(EtcdCall call, KeyService keys, Headers headers, EncodedEvents encoded) {
         this.call = call;
-        this.stream = keys.watch(call.caller(), new WatchResponses(call, headers, this::answered, this::watchEnded));
+        this.stream =
+                keys.watch(call.caller(), new WatchResponses(call, headers, encoded, this::answered, this::watchEnded));
     }
 
     static EtcdMethod<WatchRequest> method(KeyService keys, Headers headers) {
+        EncodedEvents encoded = new EncodedEvents();
         return new EtcdMethod<>(
                 "etcdserverpb.Watch/Watch",
                 List.of("/watch"),
@@ -45,7 +47,7 @@ final class WatchCall implements EtcdCall.Listener<WatchRequest> {
                 WatchResponse.getDefaultInstance(),
                 Shape.BOTH_STREAM,
                 true,
-                call -> new WatchCall(call, keys, headers));
+                call -> new WatchCall(call, keys, headers, encoded));
     }
 
     @Override

@@ -4,12 +4,13 @@ import com.google.protobuf.ByteString;
 import io.whatnot.core.engine.keys.KeyWatchRequest;
 import io.whatnot.core.engine.keys.KeyWatchSink;
 import io.whatnot.core.engine.keys.SharedChange;
-import io.whatnot.core.model.KeyChange;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.node.etcd.call.EtcdCall;
 import io.whatnot.node.etcd.v3.WatchResponse;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Turns what a stream of watches delivers into etcd's responses. The fields of a protobuf message can be joined, so a
@@ -27,16 +28,20 @@ final class WatchResponses implements KeyWatchSink {
 
     private final EtcdCall call;
     private final Headers headers;
+    private final EncodedEvents encoded;
     private final Runnable answered;
     private final Runnable watchEnded;
+    /** The watches that have ended as compacted. The client may still cancel them. */
+    private final Set<Long> compacted = new HashSet<>();
 
     /**
      * @param answered runs on the call's thread after a watch was created or rejected
      * @param watchEnded runs on the call's thread after a watch was rejected or has ended
      */
-    WatchResponses(EtcdCall call, Headers headers, Runnable answered, Runnable watchEnded) {
+    WatchResponses(EtcdCall call, Headers headers, EncodedEvents encoded, Runnable answered, Runnable watchEnded) {
         this.call = call;
         this.headers = headers;
+        this.encoded = encoded;
         this.answered = answered;
         this.watchEnded = watchEnded;
     }
@@ -72,30 +77,29 @@ final class WatchResponses implements KeyWatchSink {
 
     @Override
     public void changed(long id, KeyWatchRequest request, List<SharedChange> changes, long revision) {
+        ByteString joined = encoded.joined(changes, request.wantsPrevious());
+        if (joined != null) {
+            send(id, revision, joined, false);
+            return;
+        }
         List<ByteString> events = new ArrayList<>(changes.size());
         long bytes = HEAD_BYTES_MAX;
         for (SharedChange change : changes) {
-            ByteString event = change.encoded(request.wantsPrevious(), WatchResponses::encode);
+            ByteString event = EncodedEvents.of(change, request.wantsPrevious());
             if (request.allowsFragments() && !events.isEmpty() && bytes + event.size() >= FRAGMENT_BYTES_MAX) {
-                send(id, revision, events, true);
+                send(id, revision, ByteString.copyFrom(events), true);
                 events.clear();
                 bytes = HEAD_BYTES_MAX;
             }
             events.add(event);
             bytes += event.size();
         }
-        send(id, revision, events, false);
+        send(id, revision, ByteString.copyFrom(events), false);
     }
 
-    /** Encodes a change as one item of a response's events, with its tag and length. */
-    private static ByteString encode(KeyChange change, boolean withPrevious) {
-        Fields.Layout<KeyChange> event = withPrevious ? Layouts::eventWithPrevious : Layouts::event;
-        return Fields.encode((same, fields) -> fields.message(WatchResponse.EVENTS_FIELD_NUMBER, event, same), change);
-    }
-
-    private void send(long id, long revision, List<ByteString> events, boolean isFragment) {
+    private void send(long id, long revision, ByteString events, boolean isFragment) {
         ByteString head = response(id, revision).setFragment(isFragment).build().toByteString();
-        call.send(head.concat(ByteString.copyFrom(events))); // joins without copying
+        call.send(head.concat(events)); // joins without copying
     }
 
     @Override
@@ -105,6 +109,7 @@ final class WatchResponses implements KeyWatchSink {
 
     @Override
     public void compacted(long id, long oldestRevision) {
+        compacted.add(id);
         call.send(response(id, 0)
                 .setCanceled(true)
                 .setCompactRevision(oldestRevision)
@@ -116,7 +121,9 @@ final class WatchResponses implements KeyWatchSink {
     public void cancelled(long id, String reason, long revision) {
         call.send(
                 response(id, revision).setCanceled(true).setCancelReason(reason).build());
-        call.execute(watchEnded);
+        if (!compacted.remove(id)) {
+            call.execute(watchEnded);
+        }
     }
 
     @Override

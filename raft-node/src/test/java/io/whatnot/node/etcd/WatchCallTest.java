@@ -112,6 +112,35 @@ final class WatchCallTest {
     }
 
     @Test
+    void cancellingACompactedWatchDoesNotEndAJsonStreamThatHasAnother() {
+        node.put("a", "1");
+        node.call("KV/Compact", CompactionRequest.newBuilder().setRevision(node.put("a", "2")));
+        stream.isJson = true;
+        create(everything().setStartRevision(2));
+        create(everything());
+
+        stream.request(WatchRequest.newBuilder()
+                .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(0)));
+
+        assertThat(stream.take(WatchResponse.parser())).singleElement().matches(WatchResponse::getCanceled);
+        assertThat(stream.endRequests().isOpen()).isTrue();
+    }
+
+    @Test
+    void equalWatchesGetTheSameEventsOfARevision() {
+        node.put("a", "1");
+        node.put("b", "2");
+        create(everything());
+        create(everything());
+        create(everything().setPrevKv(true));
+        deleteAll();
+
+        List<WatchResponse> responses = stream.take(WatchResponse.parser());
+        assertThat(events(responses, 0)).hasSize(2).noneMatch(Event::hasPrevKv).isEqualTo(events(responses, 1));
+        assertThat(events(responses, 2)).hasSize(2).allMatch(Event::hasPrevKv);
+    }
+
+    @Test
     void aLargeRevisionIsSplitOnlyForAWatchThatAllowsIt() {
         for (String key : List.of("a", "b", "c")) {
             node.put(key, "x".repeat(800_000));

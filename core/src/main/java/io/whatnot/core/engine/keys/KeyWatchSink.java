@@ -28,6 +28,7 @@ public interface KeyWatchSink {
      * Delivers the changes of whole revisions, in order.
      *
      * @param request the watch as the client asked for it
+     * @param changes never modified. Watches that get the same changes one after the other get the same list
      * @param revision the watch has now been sent every change up to this revision
      */
     void changed(long id, KeyWatchRequest request, List<SharedChange> changes, long revision);
@@ -35,7 +36,7 @@ public interface KeyWatchSink {
     /** The watch, or {@link #ALL_WATCHES}, has been sent every change up to this revision. */
     void progress(long id, long revision);
 
-    /** The watch has ended, because the history begins only at {@code oldestRevision}. */
+    /** The watch has ended, because the history begins only at {@code oldestRevision}. It can still be cancelled. */
     void compacted(long id, long oldestRevision);
 
     /** The watch has ended. The reason is empty if the client has asked for this. */
