@@ -15,14 +15,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of keys in one namespace at one revision, for watches of paths. It only refers to the records, and builds
- * no path and no event until a watch needs them.
+ * The changes of keys in one namespace at one revision, for watches. It only refers to the records, and builds no path
+ * and no event until a watch of paths needs them.
  *
- * @param changes in their order; empty if they exceed {@code eventsMax} or {@code eventBytesMax}. Only the step of this
- *     revision adds to the list
+ * @param changes in their order. Only the step of this revision adds to the list
+ * @param isTooLarge whether they exceed {@code eventsMax} or {@code eventBytesMax}: a gap for watches of paths
  */
 public record KeyRevision(
-        String namespace, long revision, Cause cause, Actor actor, long timeMillis, List<KeyChange> changes) {
+        String namespace,
+        long revision,
+        Cause cause,
+        Actor actor,
+        long timeMillis,
+        List<KeyChange> changes,
+        boolean isTooLarge) {
     private static final long CHANGE_BYTES = 128;
 
     /** The estimated size of a change's event. */
@@ -34,14 +40,13 @@ public record KeyRevision(
         return record == null ? 0 : record.value().size();
     }
 
-    /** The same revision without its changes. */
     KeyRevision asTooLarge() {
-        return isTooLarge() ? this : new KeyRevision(namespace, revision, cause, actor, timeMillis, List.of());
+        return isTooLarge ? this : new KeyRevision(namespace, revision, cause, actor, timeMillis, changes, true);
     }
 
-    /** Whether the revision changed more than a watch can get at once, so that it is a gap in the events. */
-    public boolean isTooLarge() {
-        return changes.isEmpty();
+    /** This revision as watches of paths keep it: without its changes if it is too large. */
+    public KeyRevision forPaths() {
+        return isTooLarge ? new KeyRevision(namespace, revision, cause, actor, timeMillis, List.of(), true) : this;
     }
 
     /** About how much memory the keys and values take that it refers to. */

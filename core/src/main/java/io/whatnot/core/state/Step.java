@@ -187,7 +187,7 @@ final class Step {
         keyActor = actor;
     }
 
-    /** Reports the change of a key to the watches of paths, and returns it. */
+    /** Reports the change of a key to the watches, and returns it. */
     KeyChange key(String namespace, KeyChange change) {
         index++;
         eventBytes += KeyRevision.bytes(change);
@@ -196,11 +196,12 @@ final class Step {
         if (last == null || last.revision() != change.revision()) { // a step changes the keys of one namespace
             List<KeyChange> changes = new ArrayList<>(1);
             changes.add(change);
-            all.add(new KeyRevision(namespace, change.revision(), keyCause, keyActor, now(), changes));
-        } else if (index > state.settings.eventsMax() || eventBytes > state.settings.eventBytesMax()) {
-            all.set(all.size() - 1, last.asTooLarge());
+            all.add(new KeyRevision(namespace, change.revision(), keyCause, keyActor, now(), changes, false));
         } else {
             last.changes().add(change);
+            if (index > state.settings.eventsMax() || eventBytes > state.settings.eventBytesMax()) {
+                all.set(all.size() - 1, last.asTooLarge());
+            }
         }
         return change;
     }

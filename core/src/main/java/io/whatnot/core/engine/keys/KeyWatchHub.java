@@ -8,6 +8,7 @@ import io.whatnot.core.model.KeyChange;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.state.Applied;
+import io.whatnot.core.state.KeyRevision;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.keys.KeyHistory;
 import io.whatnot.core.state.keys.KeySpace;
@@ -155,11 +156,13 @@ final class KeyWatchHub {
 
     /** An entry was applied. */
     void applied(State now, Applied applied) {
-        KeySpace space = hasWatchers ? now.keys().space(namespace) : null;
-        long first = feed.view(now).state().revision() + 1;
-        if (space != null && space.history().oldestRevision() <= first) {
+        if (hasWatchers) {
             List<KeyChange> changes = new ArrayList<>();
-            space.history().from(first).forEachRemaining(changes::add);
+            for (KeyRevision keys : applied.keyRevisions()) {
+                if (keys.namespace().equals(namespace)) {
+                    changes.addAll(keys.changes());
+                }
+            }
             feed.add(now, changes);
         } else {
             feed.skipTo(now);

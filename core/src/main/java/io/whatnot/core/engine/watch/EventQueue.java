@@ -83,7 +83,10 @@ final class EventQueue {
             size += event.value() == null ? 0 : event.value().size();
             size += event.previous() == null ? 0 : event.previous().size();
         }
-        for (KeyRevision keys : applied.keyRevisions()) {
+        List<KeyRevision> keyRevisions = applied.keyRevisions().isEmpty()
+                ? List.of()
+                : applied.keyRevisions().stream().map(KeyRevision::forPaths).toList();
+        for (KeyRevision keys : keyRevisions) {
             size += keys.bytes();
         }
         if (bytes.get() > bytesMax) {
@@ -92,12 +95,7 @@ final class EventQueue {
         }
         last = null;
         Entry entry = new Entry(
-                applied.revision(),
-                applied.events(),
-                applied.keyRevisions(),
-                applied.dropped(),
-                applied.accessChanges(),
-                size);
+                applied.revision(), applied.events(), keyRevisions, applied.dropped(), applied.accessChanges(), size);
         events.addAndGet(entry.count());
         bytes.addAndGet(size);
         items.add(entry);

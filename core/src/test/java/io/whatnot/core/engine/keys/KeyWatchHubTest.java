@@ -215,6 +215,20 @@ final class KeyWatchHubTest {
     }
 
     @Test
+    void aLiveWatchGetsWhatItsOwnEntryPushesOutOfTheHistory() {
+        node.machine.open("admin").send(settings(new AdminCommand.Setting("eventsMax", 100)));
+        node.apply(IntStream.range(0, 200).mapToObj(i -> put("k" + i)).toArray(Command[]::new));
+        RecordingSink quiet = node.watching(key("quiet"));
+        RecordingSink busy = node.watching(key("k7"));
+        long deleted = node.machine.revision() + 1;
+
+        node.apply(delete(prefix("k")), put("other"), compact(deleted + 1));
+
+        assertThat(busy.read()).containsExactly("0 -k7:" + deleted + " @" + (deleted + 1));
+        assertThat(quiet.read()).isEmpty();
+    }
+
+    @Test
     void afterASnapshotWatchesGoOnAsFarAsItsHistoryAllows() {
         RecordingSink client = node.watching(key("a"));
         node.bySnapshot(() -> node.apply(put("a"), put("b")));
@@ -445,5 +459,9 @@ final class KeyWatchHubTest {
 
     private static KeyWatchRequest withId(long id) {
         return new KeyWatchRequest(id, key("a"), 0, true, true, false, false, false);
+    }
+
+    private static Command settings(AdminCommand.Setting setting) {
+        return new AdminCommand.ChangeSettings(List.of(setting));
     }
 }

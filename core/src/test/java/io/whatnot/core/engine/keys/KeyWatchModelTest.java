@@ -14,8 +14,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -48,7 +48,7 @@ final class KeyWatchModelTest {
     }
 
     private static final class Run {
-        private final Random random;
+        private final SplittableRandom random;
         private final WatchedKeys node;
         private final List<RecordingSink> clients;
         private final Map<Long, Watch> watches = new HashMap<>();
@@ -61,7 +61,7 @@ final class KeyWatchModelTest {
         private long oldest = 1;
 
         Run(long seed) {
-            random = new Random(seed);
+            random = new SplittableRandom(seed);
             losesChanges = random.nextBoolean();
             node = new WatchedKeys(losesChanges ? 1 << 20 : 1 << 30);
             clients = List.of(node.open(), node.open(), node.open());
