@@ -4,6 +4,7 @@ import io.whatnot.client.internal.ManagerBuilder;
 import io.whatnot.client.internal.wire.InProcessWire;
 import io.whatnot.core.engine.DirectLog;
 import io.whatnot.core.engine.Engine;
+import io.whatnot.core.engine.keys.KeyService;
 import io.whatnot.core.time.SystemScheduler;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -34,6 +35,11 @@ final class SharedEngine implements AutoCloseable {
                 builder.within(new InProcessWire(engine), scheduler, InstantSource.system(), () -> {});
         clients.add(client);
         return client;
+    }
+
+    /** The way in for etcd's clients. */
+    KeyService keys(String namespace) {
+        return engine.keys(namespace);
     }
 
     @Override

@@ -56,6 +56,11 @@ final class SmallCluster implements AutoCloseable {
         }
     }
 
+    /** Lets the first node create a key namespace, as if it had the port for etcd's clients. */
+    void serveKeys(String namespace) {
+        nodes.get(0).engine().keys(namespace);
+    }
+
     String endpoints() {
         return members.stream().map(NodeConfig.Member::client).collect(Collectors.joining(","));
     }

@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
+import static org.awaitility.Awaitility.await;
 
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.input.LineReader;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ElementCommand;
+import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Value;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -191,6 +193,35 @@ final class TransferCommandsTest {
         assertRefused(run("restore", "--file", huge), "line 1: the line is longer than the limit of 8 MiB");
         assertRefused(run("put", "/a", "--file", huge), huge + " is larger than the limit of 1 MiB");
         assertRefused(run("transact", huge), huge + " is larger than the limit of 4 MiB");
+    }
+
+    @Test
+    void importedKeysAreListedBelowParentsThatAreNoKeys() throws Exception {
+        cluster.serveKeys("etcd");
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> whatnot.namespaces().stream().anyMatch(Result.NamespaceView::holdsKeys));
+        String lines = """
+                {"path":"/a-b","text":"1"}
+                {"path":"/a/b/c","text":"2"}
+                {"path":"/a/b/d/e","text":"3"}
+                {"path":"/~/f","text":"4"}
+                """;
+        assertThat(run("import", "etcd", "--file", file(lines, UTF_8)).code).isZero();
+
+        assertThat(printed("tree", "-n", "etcd"))
+                .containsExactly(
+                        "/", "  a", "    b", "      c  2", "      d", "        e  3", "  a-b  1", "  ~", "    f  4");
+        assertThat(printed("tree", "-n", "etcd", "/a/b")).containsExactly("/a/b", "  c  2", "  d", "    e  3");
+        assertThat(printed("ls", "-n", "etcd", "/a")).singleElement().asString().matches("b +v0 +0 bytes");
+    }
+
+    private List<String> printed(String... arguments) {
+        List<String> all = new ArrayList<>(List.of(arguments));
+        all.addAll(List.of("-c", cluster.endpoints(), "--timeout", "60"));
+        StringWriter out = new StringWriter();
+        assertThat(Whatnot.run(new PrintWriter(out, true), new PrintWriter(new StringWriter()), all))
+                .isZero();
+        return out.toString().lines().toList();
     }
 
     @Test

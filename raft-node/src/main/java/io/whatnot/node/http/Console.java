@@ -27,6 +27,7 @@ final class Console {
             "health.js",
             "history.js",
             "icon.svg",
+            "keys.js",
             "locks.js",
             "poll.js",
             "queues.js",

@@ -9,6 +9,7 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
 import io.whatnot.client.Tls;
 import io.whatnot.core.model.Permission;
+import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Right;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.FreePorts;
@@ -356,6 +357,30 @@ final class ConsoleViewsTest {
     }
 
     /** Signs in as in a browser that has never shown the console. */
+    @Test
+    void theParentsOfKeysComeAndGoWithTheirKeys() throws Exception {
+        cluster.node(0).engine().keys("keys");
+        await().atMost(SOON).until(() -> ada.namespaces().stream().anyMatch(Result.NamespaceView::holdsKeys));
+        Namespace keys = ada.namespace("keys");
+        keys.put("/first/%/100%25", Value.of(new byte[] {'k', '8', 's', 0, 1}, ""));
+        keys.put("/first", Value.of("a key above a key"));
+        open("ada", "tree/keys/first/%25/100%2525");
+        browser.awaitText(".details", "/first/%/100%25", "binary data", "6b 38 73 00 01");
+        browser.awaitText(".rows", "a key above a key", "100%25");
+
+        keys.put("/second/deep/key", Value.of("x"));
+        keys.delete("/first");
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(browser.text(".rows"))
+                        .contains("second", "first", "100%25")
+                        .doesNotContain("a key above"));
+
+        keys.delete("/second/deep/key");
+        keys.delete("/first/%/100%25");
+        await().atMost(SOON).until(() -> browser.count(".row") == 1);
+        browser.awaitText(".details", "No key has this path");
+    }
+
     private static void open(String user, String place) {
         browser.open("https://" + address + "/livez");
         browser.run("sessionStorage.clear(); localStorage.clear()");

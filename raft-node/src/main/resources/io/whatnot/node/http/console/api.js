@@ -106,10 +106,16 @@ export const watch = (fields, tell, ended) => {
 export const link = (view, namespace = '', path = '/') =>
   `#/${view}/${encodeURIComponent(namespace)}${path === '/' ? '' : path.split('/').map(encodeURIComponent).join('/')}`;
 
+export const parentOf = (path) => path.slice(0, Math.max(1, path.lastIndexOf('/')));
+
+/** The paths above a path, from the root down. */
+export const ancestorsOf = (path) => (path === '/' ? [] : [...ancestorsOf(parentOf(path)), parentOf(path)]);
+
 /** The text of a value, or nothing if it is not text. */
 export const textOf = ({ bytes = '' } = {}) => {
   try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(Uint8Array.from(atob(bytes), (c) => c.charCodeAt(0)));
+    const text = new TextDecoder('utf-8', { fatal: true }).decode(Uint8Array.from(atob(bytes), (c) => c.charCodeAt(0)));
+    return text.includes('\0') ? null : text; // Kubernetes' protobuf is often valid UTF-8
   } catch {
     return null;
   }

@@ -93,7 +93,8 @@ const Login = ({ why, done }) => {
 /** Who is signed in, and the namespaces that this user may see, largest first. */
 const readAccount = async () => {
   const [{ identity }, { namespaces: { namespaces = [] } }] = await Promise.all([read('whoAmI'), read('listNamespaces')]);
-  return { identity, namespaces: namespaces.sort((a, b) => Number(b.elements ?? 0) - Number(a.elements ?? 0)).map(({ name }) => name) };
+  const keyNamespaces = namespaces.filter(({ holdsKeys }) => holdsKeys).map(({ name }) => name);
+  return { identity, keyNamespaces, namespaces: namespaces.sort((a, b) => Number(b.elements ?? 0) - Number(a.elements ?? 0)).map(({ name }) => name) };
 };
 
 /** The namespace of the address; else the last one that this browser showed; else the largest. */
@@ -137,7 +138,7 @@ const Console = ({ changeUser }) => {
   const [ask, setAsk] = useState(null), now = usePlace(), cluster = useCluster();
   const status = cluster.nodes?.find((node) => !node.problem), left = recoveryLeft(cluster.nodes);
   const account = usePoll(() => (status ? readAccount() : null), [!status, status?.namespaces], { millis: 10_000 });
-  const { identity, namespaces } = account.value ?? {}, namespace = useNamespace(now.namespace, namespaces);
+  const { identity, namespaces, keyNamespaces } = account.value ?? {}, namespace = useNamespace(now.namespace, namespaces);
   const title = `${left ? `Recovering, ${timeLeft(left)} – ` : ''}${VIEWS[now.view][0]} – ${status?.cluster ?? 'Whatnot'}`;
   useEffect(() => { document.title = title; }, [title]);
   if (cluster.problem instanceof Refused && cluster.problem.code === 'UNAUTHENTICATED') return html`<${Login} why=${cluster.problem} done=${changeUser} />`;
@@ -160,7 +161,7 @@ const Console = ({ changeUser }) => {
       <${Problem} what="The cluster's status can't be read" problem=${cluster.problem} />
       <${Problem} what="Your rights and namespaces can't be read" problem=${cluster.problem ? null : account.problem} retry=${account.retry} />
       ${isOfCluster || (identity && namespace)
-        ? html`<${View} key=${isOfCluster ? now.view : `${now.view} ${namespace}`} ...${cluster} namespace=${namespace} path=${now.path} identity=${identity} isLimited=${isLimited} confirm=${setAsk} />`
+        ? html`<${View} key=${isOfCluster ? now.view : `${now.view} ${namespace}`} ...${cluster} namespace=${namespace} holdsKeys=${keyNamespaces?.includes(namespace)} path=${now.path} identity=${identity} isLimited=${isLimited} confirm=${setAsk} />`
         : identity && html`<${NoNamespace} isLimited=${isLimited} />`}</main>
     <${Confirm} ask=${ask} close=${() => setAsk(null)} />`;
 };

@@ -1,5 +1,6 @@
 import { html, useEffect, useMemo, useReducer, useRef, useState } from './ui.js';
-import { count, duration, isFinal, link, pages, read, size, textOf, watch } from './api.js';
+import { ancestorsOf, count, duration, isFinal, link, pages, parentOf, read, size, textOf, watch } from './api.js';
+import { ImpliedParents } from './keys.js';
 import { LockList, lockKind, useLocks } from './locks.js';
 import { Problem, usePoll } from './poll.js';
 import { Matches } from './search.js';
@@ -49,8 +50,6 @@ class Elements {
   }
 }
 
-const parentOf = (path) => path.slice(0, Math.max(1, path.lastIndexOf('/')));
-const ancestorsOf = (path) => (path === '/' ? [] : [...ancestorsOf(parentOf(path)), parentOf(path)]);
 const nameOf = (path) => (path === '/' ? '/' : path.slice(path.lastIndexOf('/') + 1));
 
 /** Where a path stands in a sorted list, or would. */
@@ -67,7 +66,7 @@ const place = (sorted, path) => {
  * The elements of a namespace, kept up to date, and how to open and close one of them. `starts` are the paths at which the user's rights begin:
  * the tree shows the way to them, although the node lists no element that the user may not read.
  */
-const useElements = (namespace, path, starts) => {
+const useElements = (namespace, holdsKeys, path, starts) => {
   const elements = useRef(new Elements()), timer = useRef(0), latest = useRef(null);
   const [version, changed] = useReducer((last) => last + 1, 0), [loading, setLoading] = useState(null);
   const [unread, setUnread] = useState(null), [stale, setStale] = useState(null), [attempt, setAttempt] = useState(0);
@@ -108,24 +107,27 @@ const useElements = (namespace, path, starts) => {
     for (const at of paths) if (tree === elements.current && (at === '/' || isOpen(parentOf(at)))) await open(at);
   };
   useEffect(() => {
-    let hasBegun = false;
+    let hasBegun = false, parents = null;
     const begin = () => {
       const opened = [...elements.current.children.keys()];
       hasBegun = true;
       elements.current = new Elements();
+      parents = holdsKeys ? new ImpliedParents(namespace, elements.current, soon) : null;
       setUnread(null);
       openAll([...ancestorsOf(latest.current), latest.current, ...opened]);
     };
     return watch({ namespace, recursive: true, changes: 'CHANGE_ADDED,CHANGE_EDITED,CHANGE_DELETED,CHANGE_PRUNED' }, ({ started, events }) => {
       if (started) { setStale(null); begin(); }
       for (const { path: at, change, value, version: edition, actor } of events?.events ?? []) {
-        if (change === 'CHANGE_DELETED' || change === 'CHANGE_PRUNED') elements.current.remove(at);
+        if (change === 'CHANGE_ADDED') parents?.added(at);
+        if (change === 'CHANGE_DELETED' && parents) parents.deleted(at);
+        else if (change === 'CHANGE_DELETED' || change === 'CHANGE_PRUNED') elements.current.remove(at);
         else if (isOpen(parentOf(at)) || at === '/') elements.current.put({ path: at, value, version: edition, actor, modRevision: events.revision, at: Date.now() });
         else elements.current.mark(parentOf(at), true);
       }
       if (events) soon();
     }, (problem) => { setStale(problem); if (!hasBegun) begin(); });
-  }, [namespace, attempt, starts.join('\n')]);
+  }, [namespace, holdsKeys, attempt, starts.join('\n')]);
   return {
     elements: elements.current, version, loading, unread, stale, isOpen,
     toggle: (at) => (isOpen(at) ? close(at) : open(at)),
@@ -174,7 +176,7 @@ const Row = ({ path, depth, element, open, isLeaf, lock, below, covered, selecte
   </div>`;
 };
 
-const Value = ({ found }) => {
+const Value = ({ found, holdsKeys }) => {
   const text = textOf(found.value);
   let shown = text;
   try { if (/^\s*[[{]/.test(text)) shown = JSON.stringify(JSON.parse(text), null, 2); } catch { /* it only looked like JSON */ }
@@ -182,31 +184,31 @@ const Value = ({ found }) => {
       ${found.value?.bytes && html`<pre>${shown ?? `${size(atob(found.value.bytes).length)} of binary data:\n${[...atob(found.value.bytes)].slice(0, 64).map((c) => c.charCodeAt(0).toString(16).padStart(2, '0')).join(' ')}`}</pre>`}
       <dl>
         <dt>Version</dt><dd>${count(found.version)}</dd>
-        <dt>Last changed by</dt><dd>${found.actor?.name ?? '–'}</dd>
+        ${!holdsKeys && html`<dt>Last changed by</dt><dd>${found.actor?.name ?? '–'}</dd>`}
         <dt>Revision</dt><dd>${found.modRevision}</dd>
         ${found.value?.contentType && html`<dt>Type</dt><dd>${found.value.contentType}</dd>`}
-        ${found.ttl && html`<dt>Expires in</dt><dd>${duration(Number(found.ttl))}</dd>`}
+        ${found.ttl && html`<dt>${holdsKeys ? 'Ttl of its lease' : 'Expires in'}</dt><dd>${duration(Number(found.ttl))}</dd>`}
         ${found.ephemeralSession && html`<dt>Ends with</dt><dd>session ${found.ephemeralSession}</dd>`}
-      </dl>` : html`<p class="quiet">This element is not registered.</p>`;
+      </dl>` : html`<p class="quiet">${holdsKeys ? 'No key has this path.' : 'This element is not registered.'}</p>`;
 };
 
-const Details = ({ namespace, path, ...rest }) => {
+const Details = ({ namespace, holdsKeys, path, ...rest }) => {
   const { value, problem, retry } = usePoll(() => read('get', { namespace, path }), [namespace, path]);
   return html`<aside class="card details" aria-live="off">
     <h2>${path}</h2>
     <p class="links"><a href=${link('locks', namespace, path)}>Locks here and below</a><a href=${link('timeline', namespace, path)}>Timeline of waits</a></p>
     <${Problem} what="The element can't be read" problem=${problem} retry=${retry} />
-    ${value && html`<${Value} found=${value.found.element ?? {}} /><${LockList} namespace=${namespace} path=${path} ...${rest} />`}
+    ${value && html`<${Value} found=${value.found.element ?? {}} holdsKeys=${holdsKeys} /><${LockList} namespace=${namespace} path=${path} ...${rest} />`}
   </aside>`;
 };
 
 const covers = (lock, path) => lock.target.scope === 'SCOPE_PREFIX'
   && (lock.target.path === '/' || path === lock.target.path || path.startsWith(`${lock.target.path}/`));
 
-export const Tree = ({ namespace, path: asked, identity, isLimited, confirm }) => {
+export const Tree = ({ namespace, holdsKeys, path: asked, identity, isLimited, confirm }) => {
   const starts = isLimited ? startsOf(identity, namespace) : [], [hasChosen, setChosen] = useState(false);
   const path = asked === '/' && !hasChosen ? starts[0] ?? '/' : asked;
-  const { elements, version, loading, unread, stale, isOpen, toggle, reveal, retry } = useElements(namespace, path, starts);
+  const { elements, version, loading, unread, stale, isOpen, toggle, reveal, retry } = useElements(namespace, holdsKeys, path, starts);
   const allLocks = useLocks(namespace, '/', 'scope_prefix'), locks = allLocks.value ?? { held: [], waiting: [] };
   const below = useMemo(() => countBelow(locks), [allLocks.value]), [text, setText] = useState(''), wanted = useRef(path);
   const rows = useMemo(() => elements.rows(), [elements, version]);
@@ -267,6 +269,6 @@ export const Tree = ({ namespace, path: asked, identity, isLimited, confirm }) =
       </div>
       <footer hidden=${!!text}>${count(rows.length)} shown${loading ? `, reading ${loading} …` : ''}${locks.more ? '; there are too many locks to mark them all' : ''}<span class="legend"><span class="lock element">● element</span> <span class="lock prefix">◆ all below</span></span></footer>
     </div>
-    <${Details} key=${path} namespace=${namespace} path=${path} isLimited=${isLimited} confirm=${confirm} />
+    <${Details} key=${path} namespace=${namespace} holdsKeys=${holdsKeys} path=${path} isLimited=${isLimited} confirm=${confirm} />
   </section>`;
 };
