@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the large replies of a node within one share of its heap. A reply counts from its encoding until it has left the
- * process. A reply that does not fit now waits unencoded, in the order of arrival, and shares its keys and values with
- * the state.
+ * process. A reply that does not fit now waits unencoded, in the order of arrival. That takes far less memory, of which the
+ * waiting replies may have a second share.
  */
 final class LargeReplies {
     static final long WAIT_MILLIS_MAX = KeyService.CALL_MILLIS_MAX;
@@ -24,16 +24,19 @@ final class LargeReplies {
     /** A reply in JSON takes about this many times the memory: the bytes, the parsed message and the text. */
     static final int JSON_FACTOR = 4;
 
-    /** The most memory that a waiting result takes for each key, which is a record without the value. */
-    private static final int ITEM_BYTES = 64;
-
     private static final long ARRAY_BYTES_MAX = Integer.MAX_VALUE - 1024;
+
+    /** Not etcd's "too many requests", which tells a client that its write had no effect. */
+    private static final EtcdError NO_ROOM = new EtcdError(
+            Code.RESOURCE_EXHAUSTED,
+            "the request was executed, but its answer was dropped, because too many large answers wait on this node."
+                    + " Make fewer such calls at once, or use a lower `limit`");
 
     private final long bytesMax;
     private final Scheduler scheduler;
     private final Executor encoder;
     private final Deque<Reply> waiting = new ArrayDeque<>();
-    private long waitingItems;
+    private long waitingBytes;
     private long sendingBytes;
 
     LargeReplies(long bytesMax, Scheduler scheduler, Executor encoder) {
@@ -45,29 +48,30 @@ final class LargeReplies {
     /**
      * Sends a reply as soon as there is memory for it, or fails the call.
      *
-     * @param items the number of keys in the reply
+     * @param heldBytes the memory that the reply takes while it waits
      */
-    void send(EtcdCall call, long size, long items, Supplier<ByteString> encoding) {
+    void send(EtcdCall call, long size, long heldBytes, Supplier<ByteString> encoding) {
         int factor = call.isJson() ? JSON_FACTOR : 1;
         if (size > bytesMax / factor) {
             call.fail(new EtcdError(
                     Code.RESOURCE_EXHAUSTED,
                     "the answer has " + size + " bytes, but this node's heap allows at most " + bytesMax / factor
                             + (call.isJson() ? " for an answer in JSON" : " for an answer")
-                            + ". Read the range in pages with `limit`, or give the node more heap (-Xmx)"));
-        } else if (admit(new Reply(call, size * factor, items, encoding))) {
+                            + ". Read the range in pages with `limit`, or give the node more heap (-Xmx)."
+                            + " If the request writes, it has taken effect"));
+        } else if (admit(new Reply(call, size * factor, heldBytes, encoding))) {
             startWhatFits();
         } else {
-            call.fail(EtcdError.TOO_MANY_REQUESTS);
+            call.fail(NO_ROOM);
         }
     }
 
     private synchronized boolean admit(Reply reply) {
-        if (!waiting.isEmpty() && (waitingItems + reply.items) * ITEM_BYTES > bytesMax) {
+        if (!waiting.isEmpty() && waitingBytes + reply.heldBytes > bytesMax) {
             return false;
         }
         waiting.add(reply);
-        waitingItems += reply.items;
+        waitingBytes += reply.heldBytes;
         reply.timer = scheduler.schedule(WAIT_MILLIS_MAX, () -> giveUp(reply));
         return true;
     }
@@ -77,7 +81,7 @@ final class LargeReplies {
             if (!waiting.remove(reply)) {
                 return;
             }
-            waitingItems -= reply.items;
+            waitingBytes -= reply.heldBytes;
         }
         reply.call.fail(EtcdErrors.TIMED_OUT); // as for any write that may have taken effect
         startWhatFits();
@@ -99,7 +103,7 @@ final class LargeReplies {
             return null;
         }
         waiting.remove();
-        waitingItems -= next.items;
+        waitingBytes -= next.heldBytes;
         sendingBytes += next.bytes;
         next.timer.cancel();
         return next;
@@ -115,14 +119,14 @@ final class LargeReplies {
     private final class Reply {
         final EtcdCall call;
         final long bytes;
-        final long items;
+        final long heldBytes;
         final Supplier<ByteString> encoding;
         Scheduler.Timer timer = () -> {};
 
-        Reply(EtcdCall call, long bytes, long items, Supplier<ByteString> encoding) {
+        Reply(EtcdCall call, long bytes, long heldBytes, Supplier<ByteString> encoding) {
             this.call = call;
             this.bytes = bytes;
-            this.items = items;
+            this.heldBytes = heldBytes;
             this.encoding = encoding;
         }
 

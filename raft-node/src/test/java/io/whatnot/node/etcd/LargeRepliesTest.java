@@ -4,10 +4,10 @@ import static io.whatnot.node.etcd.TestNode.all;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.engine.HeapBudget;
-import io.whatnot.node.etcd.call.EtcdError;
+import io.whatnot.node.etcd.v3.DeleteRangeRequest;
 import io.whatnot.node.etcd.v3.RangeResponse;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class LargeRepliesTest {
@@ -52,14 +52,20 @@ final class LargeRepliesTest {
     }
 
     @Test
-    void waitingRepliesAreBoundedByTheirKeys() {
-        fill(128, 1_500);
-        node.range(all());
+    void waitingRepliesAreBoundedAlsoIfTheyHoldCopies() {
+        fill(6, 100_000);
+        node.range(all().setLimit(2));
 
-        List<TestCall> calls =
-                Stream.generate(() -> node.call("KV/Range", all())).limit(40).toList();
+        List<TestCall> deletes = IntStream.range(0, 3)
+                .mapToObj(key -> node.call(
+                        "KV/DeleteRange",
+                        DeleteRangeRequest.newBuilder()
+                                .setKey(TestNode.bytes("k" + key))
+                                .setPrevKv(true)))
+                .toList();
 
-        assertThat(calls.subList(0, 32)).allMatch(TestCall::isOpen);
-        assertThat(calls.subList(32, 40)).allMatch(call -> EtcdError.TOO_MANY_REQUESTS.equals(call.error));
+        assertThat(deletes.subList(0, 2)).allMatch(TestCall::isOpen);
+        assertThat(deletes.get(2).failure()).startsWith("RESOURCE_EXHAUSTED the request was executed");
+        assertThat(node.call("KV/Range", all().setLimit(2)).isOpen()).isTrue();
     }
 }
