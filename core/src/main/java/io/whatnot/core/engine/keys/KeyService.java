@@ -70,6 +70,7 @@ public final class KeyService {
     private final DirectCalls calls;
     private final Scheduler scheduler;
     private final CallDeadlines deadlines;
+    private final LongReads longReads;
     private final NamespaceKeeper keeper;
     private final ToldRevision told = new ToldRevision();
     private final KeyWatchHub hub;
@@ -86,6 +87,7 @@ public final class KeyService {
         this.calls = calls;
         this.scheduler = scheduler;
         this.deadlines = new CallDeadlines(scheduler, CALL_MILLIS_MAX);
+        this.longReads = new LongReads(scheduler);
         this.keeper = new NamespaceKeeper(namespace, node::state, calls, scheduler);
         this.hub = new KeyWatchHub(
                 namespace,
@@ -116,18 +118,7 @@ public final class KeyService {
 
     /** Answers a query. If it is not linearizable, it still sees every revision that this node has answered with. */
     public void read(KeyCaller caller, KeyQuery query, boolean linearizable, Consumer<Result> answer) {
-        long minRevision = told.get();
-        new Call(caller, answer) {
-            @Override
-            void send() {
-                calls.read(this::read, linearizable, minRevision, caller.peer(), this);
-            }
-
-            private Answer read(State state, long unusedTimeMillis) {
-                String user = caller.peer().user();
-                return new Answer(KeyQueries.answer(state, namespace, query, user, timeMillis()), 0, false);
-            }
-        }.begin();
+        new ReadCall(caller, query, linearizable, answer).begin();
     }
 
     /** Opens a stream of watches. */
@@ -224,6 +215,9 @@ public final class KeyService {
 
         abstract void send();
 
+        /** An attempt was answered, or the call's time is over. */
+        void attemptEnded() {}
+
         final void begin() {
             deadlines.begin(this);
             if (lacksLeader()) {
@@ -244,6 +238,14 @@ public final class KeyService {
 
         @Override
         public final void answer(Answer answered) {
+            try {
+                answered(answered);
+            } finally {
+                attemptEnded();
+            }
+        }
+
+        private void answered(Answer answered) {
             if (answered.result() instanceof Refused refused) {
                 refused(refused, answered.notProposed());
                 return;
@@ -299,6 +301,7 @@ public final class KeyService {
 
         @Override
         final void timedOut() {
+            attemptEnded();
             Refused why;
             synchronized (this) {
                 why = waitsBecause;
@@ -310,6 +313,49 @@ public final class KeyService {
         private void end(Result result) {
             if (deadlines.end(this)) {
                 answer.accept(result);
+            }
+        }
+    }
+
+    private final class ReadCall extends Call implements LongReads.Read {
+        private final KeyCaller reader;
+        private final KeyQuery query;
+        private final boolean linearizable;
+        private final long minRevision = told.get();
+        private final boolean isLong;
+
+        ReadCall(KeyCaller caller, KeyQuery query, boolean linearizable, Consumer<Result> answer) {
+            super(caller, answer);
+            this.reader = caller;
+            this.query = query;
+            this.linearizable = linearizable;
+            KeySpace space = node.state().keys().space(namespace);
+            this.isLong = space != null && LongReads.isLong(space, query);
+        }
+
+        @Override
+        void send() {
+            if (isLong) {
+                longReads.add(reader.connection(), this);
+            } else {
+                run();
+            }
+        }
+
+        @Override
+        public void run() {
+            calls.read(this::read, linearizable, minRevision, reader.peer(), this);
+        }
+
+        private Answer read(State state, long unusedTimeMillis) {
+            return new Answer(
+                    KeyQueries.answer(state, namespace, query, reader.peer().user(), timeMillis()), 0, false);
+        }
+
+        @Override
+        void attemptEnded() {
+            if (isLong) {
+                longReads.ended(this);
             }
         }
     }

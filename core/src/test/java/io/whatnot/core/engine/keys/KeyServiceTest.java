@@ -66,6 +66,47 @@ final class KeyServiceTest {
     }
 
     @Test
+    void longReadsTakeTurnsByConnectionAndDoNotDelayShortOnes() {
+        makeAllLong();
+        List<String> order = new ArrayList<>();
+        KeyQuery page = new KeyQuery.Read(new KeyOperation.Get(
+                KeyRange.ALL, 0, 500, KeyOperation.Order.BY_KEY, KeyOperation.Content.ALL, KeyOperation.Bounds.NONE));
+        for (int i = 0; i < 4; i++) {
+            keys.read(PATIENT, ALL, true, answer -> order.add("flood"));
+        }
+        keys.read(HASTY, ALL, true, answer -> order.add("other"));
+        keys.read(PATIENT, page, true, answer -> order.add("page"));
+
+        while (!log.readers.isEmpty()) {
+            log.caughtUp();
+            clock.pass(0);
+        }
+
+        assertThat(order).containsExactly("flood", "page", "flood", "other", "flood", "flood");
+    }
+
+    @Test
+    void aLongReadThatTimesOutPassesItsTurnOn() {
+        makeAllLong();
+        keys.read(PATIENT, ALL, true, answer -> {});
+        keys.read(PATIENT, ALL, true, answer -> {});
+        clock.pass(1_000);
+        keys.read(PATIENT, ALL, false, answers::add);
+        assertThat(answers).isEmpty();
+
+        clock.pass(KeyService.CALL_MILLIS_MAX - 500);
+
+        assertThat(answers).singleElement().isInstanceOf(Result.Keyed.class);
+    }
+
+    private void makeAllLong() {
+        for (int key = 0; key <= LongReads.SHORT_KEYS_MAX; key++) {
+            keys.write(PATIENT, put("k" + key), answer -> {});
+        }
+        pass(100);
+    }
+
+    @Test
     void aWriteWaitsForAnElection() {
         log.listener().following(null);
         keys.write(PATIENT, put("a"), answers::add);
