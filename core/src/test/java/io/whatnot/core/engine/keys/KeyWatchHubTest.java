@@ -179,6 +179,21 @@ final class KeyWatchHubTest {
         assertThat(client.read()).containsExactly("0 progress @2", "1 progress @2");
     }
 
+    @Test
+    void aWatchThatIsBehindHearsOfNoProgress() {
+        RecordingSink client = node.open();
+        client.stream.create(new KeyWatchRequest(0, key("a"), 0, true, true, false, true, false));
+        client.stream.create(KeyWatchRequest.of(key("b"), 0));
+        client.read();
+        client.takes(0);
+        node.apply(put("a"));
+        client.read();
+        node.apply(put("b"));
+        node.pass(KeyWatchHub.PROGRESS_MILLIS);
+
+        assertThat(client.takesAll().read()).containsExactlyInAnyOrder("0 +a:2 @3", "1 +b:3 @3");
+    }
+
     // ---- compaction
 
     @Test

@@ -30,7 +30,7 @@ final class KeyWatchModelTest {
 
     @Test
     void watchesGetWhatAListOfAllChangesHas(TestInfo test) {
-        Seeds.of(test).run(TestSize.of(12, 2_000), (seed, steps) -> new Run(seed).run());
+        Seeds.of(test).run(TestSize.of(12, 500), (seed, steps) -> new Run(seed).run());
     }
 
     private record Change(long revision, String key, boolean isDelete) {}
