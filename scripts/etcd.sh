@@ -45,3 +45,46 @@ fetch_etcd() {
   done
   mv "$apt/unpacked/usr/bin" "$folder" && rm -rf "$apt" "$folder.log"
 }
+
+# The processes that start_etcd has started.
+etcd_pids=()
+
+# start_etcd MEMBERS FOLDER [FLAG...]: starts a new cluster on loopback, and waits until it works. Sets $etcd_urls to its URLs, separated by commas.
+start_etcd() {
+  local members=$1 folder=$2 host=${WHATNOT_CLUSTER_HOST:-127.0.0.1} bare port urls=() peers='' i deadline=$((SECONDS + 120))
+  shift 2
+  bare=${host#'['}
+  # Above the ports of scripts/cluster, and below those of outgoing connections.
+  port=$((30000 + RANDOM % 2500))
+  while [ ${#urls[@]} -lt $((2 * members)) ]; do
+    port=$((port + 1))
+    (exec 3<>"/dev/tcp/${bare%']'}/$port") 2>/dev/null || urls+=("http://$host:$port")
+  done
+  for ((i = 0; i < members; i++)); do
+    peers+=,e$i=${urls[members + i]}
+  done
+  # etcd refuses a flag that a variable also sets, and its members must not talk through a proxy.
+  unset "${!ETCD_@}" "${!ETCDCTL_@}" HTTP_PROXY HTTPS_PROXY ALL_PROXY http_proxy https_proxy all_proxy
+  mkdir -p "$folder"
+  for ((i = 0; i < members; i++)); do
+    etcd --name "e$i" --data-dir "$folder/e$i" --initial-cluster "${peers#,}" --log-level error \
+      --listen-client-urls "${urls[i]}" --advertise-client-urls "${urls[i]}" \
+      --listen-peer-urls "${urls[members + i]}" --initial-advertise-peer-urls "${urls[members + i]}" "$@" >"$folder/e$i.log" 2>&1 &
+    etcd_pids+=($!)
+  done
+  etcd_urls=$(IFS=, && echo "${urls[*]:0:members}")
+  until etcdctl --endpoints "$etcd_urls" endpoint health >/dev/null 2>&1; do
+    if [ $SECONDS -ge $deadline ] || ! kill -0 "${etcd_pids[@]}" 2>/dev/null; then
+      die "etcd has not started. The end of its log: $(tail -n 5 "$folder"/e*.log)"
+    fi
+    sleep 0.1
+  done
+}
+
+stop_etcd() {
+  if [ ${#etcd_pids[@]} -gt 0 ]; then
+    kill -KILL "${etcd_pids[@]}" 2>/dev/null || true
+    wait "${etcd_pids[@]}" 2>/dev/null || true
+  fi
+  etcd_pids=()
+}
