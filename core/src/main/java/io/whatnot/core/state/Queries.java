@@ -186,10 +186,19 @@ public final class Queries {
     private static Result.Settings settings(State state) {
         List<Result.SettingView> views = new ArrayList<>();
         for (Setting setting : Setting.at(state.level())) {
+            if (setting == Setting.KEY_HISTORY_BYTES_MAX && !concernsKeys(state)) {
+                continue;
+            }
             views.add(new Result.SettingView(
                     setting.text(), setting.in(state.settings), setting.min(), setting.max(), used(state, setting)));
         }
         return new Result.Settings(new Revision(state.revision), views);
+    }
+
+    /** Otherwise the setting of keys is not listed. It would enter every backup, which the releases could not restore. */
+    private static boolean concernsKeys(State state) {
+        return !state.keys.spaces().isEmpty()
+                || state.settings.keyHistoryBytesMax() != Settings.KEY_HISTORY_BYTES_DEFAULT;
     }
 
     private static OptionalLong used(State state, Setting setting) {

@@ -102,7 +102,7 @@ final class ReferenceQueries {
         List<Result.SettingView> views = new ArrayList<>();
         model.settings.forEach((name, value) -> {
             List<Long> range = Objects.requireNonNull(Limits.RANGES.get(name));
-            if (model.isThere(name)) {
+            if (model.isThere(name) && !(name.equals("keyHistoryBytesMax") && value == 32L << 20)) {
                 views.add(new Result.SettingView(name, value, range.get(0), range.get(1), used(name)));
             }
         });

@@ -19,6 +19,7 @@ import io.whatnot.core.model.KeyOperation.Get;
 import io.whatnot.core.model.KeyRange;
 import io.whatnot.core.model.KeyResult;
 import io.whatnot.core.model.KeyResult.Problem;
+import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.state.Client;
 import io.whatnot.core.state.ImageReader;
@@ -42,6 +43,21 @@ class KeyNamespacesTest {
         assertThat(refused(ErrorCode.INVALID_ARGUMENT, old.open("ann").set("keyHistoryBytesMax", 1 << 20))
                         .message())
                 .endsWith("sessionInFlightMax");
+    }
+
+    @Test
+    void theSettingIsListedOnlyWithAKeyNamespaceOrOnceItIsChanged() {
+        assertThat(settings()).doesNotContain("keyHistoryBytesMax");
+        ok(client.create());
+        assertThat(settings()).contains("keyHistoryBytesMax");
+        done(ann.dropNamespace());
+        done(ann.set("keyHistoryBytesMax", 1 << 20));
+        assertThat(settings()).contains("keyHistoryBytesMax");
+    }
+
+    private List<String> settings() {
+        return ((Result.Settings) machine.ask(new Query.Settings()))
+                .settings().stream().map(Result.SettingView::name).toList();
     }
 
     @Test
