@@ -314,13 +314,14 @@ public final class WhatnotNode implements AutoCloseable {
     }
 
     private static void warnOfTooFewDescriptors(NodeConfig config) {
+        int connections = config.connectionsMax() * (config.etcd() == null ? 1 : 2);
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
-                && system.getMaxFileDescriptorCount() < config.connectionsMax() + DESCRIPTORS_BESIDES) {
+                && system.getMaxFileDescriptorCount() < connections + DESCRIPTORS_BESIDES) {
             LOG.warn(
                     "the process may open {} file descriptors (ulimit -n), but needs {} for connections and"
                             + " {} for other files; raise the limit, or lower connectionsMax",
                     system.getMaxFileDescriptorCount(),
-                    config.connectionsMax(),
+                    connections,
                     DESCRIPTORS_BESIDES);
         }
     }

@@ -64,7 +64,7 @@ class ArchitectureTest {
     private static final String JRAFT = "com.alipay..";
 
     /** What protoc writes. */
-    private static final String GENERATED = "io.whatnot.node.raft.v1..";
+    private static final String[] GENERATED = {"io.whatnot.node.raft.v1..", "io.whatnot.node.etcd.v3.."};
 
     /** What a node uses of its log. */
     private static final Class<?>[] SHOWN = {
@@ -232,7 +232,8 @@ class ArchitectureTest {
     @Test
     void onlyTheTransportsKnowGrpcAndNetty() {
         noClasses()
-                .that(not(resideInAnyPackage(RPC, HTTP, NET, GENERATED, TRANSPORT))
+                .that(not(resideInAnyPackage(RPC, HTTP, NET, TRANSPORT))
+                        .and(not(resideInAnyPackage(GENERATED)))
                         .and(not(resideInAnyPackage(ETCD_TRANSPORTS))))
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("io.grpc..", "io.netty..")
@@ -303,7 +304,7 @@ class ArchitectureTest {
         fields().that()
                 .areStatic()
                 .and()
-                .areDeclaredInClassesThat(not(resideInAPackage(GENERATED)))
+                .areDeclaredInClassesThat(not(resideInAnyPackage(GENERATED)))
                 .should()
                 .beFinal()
                 .check(CLASSES);
@@ -312,7 +313,7 @@ class ArchitectureTest {
     @Test
     void everyPackageSaysThatNothingIsNullUnlessItSaysSo() {
         List<JavaPackage> packages = CLASSES.getPackage(NODE).getSubpackagesInTree().stream()
-                .filter(each -> each.getClasses().stream().anyMatch(not(resideInAPackage(GENERATED))))
+                .filter(each -> each.getClasses().stream().anyMatch(not(resideInAnyPackage(GENERATED))))
                 .toList();
         assertThat(packages).extracting(JavaPackage::getName).contains("io.whatnot.node.raft");
         assertThat(packages)

@@ -93,6 +93,12 @@ final class RefusedStartTest {
     }
 
     @Test
+    void aTakenPortForEtcdLeavesNothing() throws IOException {
+        settings.put("listen.etcd", FreePorts.endpoint());
+        assertThatATakenPortLeavesNothing("listen.etcd");
+    }
+
+    @Test
     void aStartThatFailsWhenAllIsOpenLeavesNothing() throws IOException {
         try (EmbeddedNode other = start()) {
             assertThat(other.endpoints()).hasSize(1);

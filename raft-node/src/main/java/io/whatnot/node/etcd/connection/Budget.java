@@ -18,6 +18,11 @@ final class Budget {
         return used.get();
     }
 
+    /** Whether less than a quarter is free. */
+    boolean isScarce() {
+        return bytesMax - used.get() < bytesMax / 4;
+    }
+
     Share share() {
         return new Share();
     }

@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /** How an {@link OpenCall} reaches its client. Unless a method says otherwise, it runs on the connection's event loop. */
 public interface CallTransport {
+    /** The most that a transport buffers behind a request that waits. */
+    int WINDOW_BYTES = 512 << 10;
+
     boolean isJson();
 
     /** Writes a reply. A large one is written on another thread; {@code write} and {@code end} never overlap. */

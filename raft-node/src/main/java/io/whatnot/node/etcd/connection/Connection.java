@@ -40,6 +40,9 @@ public final class Connection implements UnreadBytes.Client {
     /** With this many unread bytes, the streams of a connection wait. */
     private static final long ROOM_BYTES = 8 << 20;
 
+    /** Enough for some logins at once. */
+    private static final long STRANGER_BYTES_MAX = 64 << 10;
+
     private static final EtcdError STOPPED = EtcdError.ofEtcd(Code.UNAVAILABLE, "server stopped");
 
     final Connections all;
@@ -91,6 +94,10 @@ public final class Connection implements UnreadBytes.Client {
 
     /** Takes memory for requests, also for parts of them. Give it back with {@link #release}. */
     public void reserve(long bytes) throws RefusedCall {
+        if (credentials.isStranger() && (requests.held() + bytes > STRANGER_BYTES_MAX || all.requests.isScarce())) {
+            all.overLimit(remote, "it has not logged in, and sends too much for that");
+            throw new RefusedCall(EtcdError.TOO_MANY_REQUESTS);
+        }
         if (!requests.tryTake(bytes)) {
             all.overLimit(
                     remote,

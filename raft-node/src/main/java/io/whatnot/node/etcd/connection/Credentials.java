@@ -26,6 +26,7 @@ final class Credentials {
     private final long certificateEndMillis;
     private @Nullable String lastToken;
     private @Nullable Peer lastPeer;
+    private boolean hasShownUser;
 
     Credentials(Connections.Node node, InetAddress address, @Nullable SSLSession tls) {
         this.node = node;
@@ -50,8 +51,14 @@ final class Credentials {
         }
         if (isRequired && node.gatekeeper().isOn()) {
             requireAccount(peer);
+            hasShownUser = true;
         }
         return peer;
+    }
+
+    /** Whether access control is on, and no user of the cluster has made a call on this connection. */
+    boolean isStranger() {
+        return !hasShownUser && node.gatekeeper().isOn();
     }
 
     /** Whether a caller that {@link #identify} has returned may still get replies. */

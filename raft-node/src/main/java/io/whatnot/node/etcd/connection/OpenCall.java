@@ -23,9 +23,6 @@ import org.slf4j.LoggerFactory;
 public final class OpenCall<Q extends Message> implements EtcdCall {
     private static final Logger LOG = LoggerFactory.getLogger(OpenCall.class);
 
-    /** A transport must let a client send at most this much behind a request that waits. */
-    public static final int WINDOW_BYTES = 512 << 10;
-
     private static final int REQUEST_SECONDS_MAX = 30;
 
     /** The engine answers within this time. A call that takes longer waits for a lock or an election. */
@@ -49,18 +46,16 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
     private final KeyCaller caller;
     private final CallTransport transport;
     private final Replies replies;
+    /** Null unless requests stream. */
+    private final @Nullable Requests<Q> stream;
     /** Items on their way to the event loop. An item from the event loop itself must not overtake them. */
     private final AtomicInteger travelling = new AtomicInteger();
 
-    private volatile boolean isPaused;
     private volatile boolean isRoomWanted;
     private Listener<Q> listener = request -> {};
     private Phase phase;
     private int secondsInPhase;
     private long reservedBytes = Connection.CALL_BYTES;
-    private @Nullable Q waitingRequest;
-    private long waitingBytes;
-    private boolean isEndOfRequestsDue;
 
     OpenCall(Connection connection, EtcdMethod<Q> method, KeyCaller caller, CallTransport transport) {
         this.connection = connection;
@@ -68,7 +63,8 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
         this.caller = caller;
         this.transport = transport;
         this.replies = new Replies(connection, transport, this::drained);
-        this.phase = method.shape() == Shape.BOTH_STREAM ? Phase.RUNNING : Phase.ARRIVING;
+        this.stream = method.shape() == Shape.BOTH_STREAM ? new Requests<>(this, connection, transport) : null;
+        this.phase = stream == null ? Phase.ARRIVING : Phase.RUNNING;
     }
 
     // ---- from the transport
@@ -79,7 +75,7 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
         } catch (RuntimeException bug) {
             failed(bug);
         }
-        if (method.shape() == Shape.BOTH_STREAM && isOpen()) {
+        if (stream != null && isOpen()) {
             transport.readRequest();
         }
     }
@@ -89,22 +85,34 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
         if (!isOpen()) {
             return;
         }
-        if (method.shape() == Shape.BOTH_STREAM) {
-            offer(request, bytes);
-        } else if (phase != Phase.ARRIVING) {
-            abort(new EtcdError(Code.INVALID_ARGUMENT, method.name() + " takes one request, but a second has come"));
-        } else if (bytes <= Connection.SMALL_BYTES || reserve(bytes)) {
-            enter(Phase.RUNNING);
-            deliver(request);
+        try {
+            if (stream != null) {
+                stream.arrived(request, bytes);
+            } else {
+                takeOnly(request, bytes);
+            }
+        } catch (RefusedCall refused) {
+            abort(refused.error());
         }
     }
 
+    private void takeOnly(Q request, int bytes) throws RefusedCall {
+        if (phase != Phase.ARRIVING) {
+            throw new RefusedCall(Code.INVALID_ARGUMENT, method.name() + " takes one request, but a second has come");
+        }
+        if (bytes > Connection.SMALL_BYTES) {
+            connection.reserve(bytes);
+            reservedBytes += bytes;
+        }
+        enter(Phase.RUNNING);
+        deliver(request);
+    }
+
     public void requestsEnded() {
-        if (phase == Phase.ARRIVING) {
+        if (stream != null) {
+            stream.ended();
+        } else if (phase == Phase.ARRIVING) {
             abort(new EtcdError(Code.INVALID_ARGUMENT, method.name() + " takes one request, but none has come"));
-        } else if (method.shape() == Shape.BOTH_STREAM) {
-            isEndOfRequestsDue = true;
-            deliverWaiting();
         }
     }
 
@@ -203,13 +211,16 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
 
     @Override
     public void pauseRequests() {
-        isPaused = true;
+        if (stream != null) {
+            stream.pause();
+        }
     }
 
     @Override
     public void resumeRequests() {
-        isPaused = false;
-        connection.execute(this::deliverWaiting);
+        if (stream != null) {
+            stream.resume();
+        }
     }
 
     // ---- replies
@@ -247,7 +258,7 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
     }
 
     private void accept(Item item) {
-        if (isOpen() && item.reply() != null && isLasting() && !isAllowed()) {
+        if (isOpen() && isLasting() && !isAllowed()) {
             abort(EXPIRED);
         }
         if (isOpen()) {
@@ -266,56 +277,12 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
     void offerRoom() {
         if (isRoomWanted && isOpen() && replies.hasRoom()) {
             isRoomWanted = false;
-            deliverWaiting();
+            if (stream != null) {
+                stream.deliverWaiting();
+            }
             if (isOpen()) {
                 tell(Listener::ready);
             }
-        }
-    }
-
-    // ---- requests
-
-    private void offer(Q request, int bytes) {
-        if (!isPaused && hasRoom()) {
-            deliver(request);
-            transport.readRequest();
-        } else if (reserve(bytes + WINDOW_BYTES)) {
-            waitingRequest = request;
-            waitingBytes = (long) bytes + WINDOW_BYTES;
-        }
-    }
-
-    private void deliverWaiting() {
-        Q request = waitingRequest;
-        if (request != null && isOpen() && !isPaused && hasRoom()) {
-            waitingRequest = null;
-            reservedBytes -= waitingBytes;
-            connection.release(waitingBytes);
-            deliver(request);
-            transport.readRequest();
-        }
-        if (isEndOfRequestsDue && waitingRequest == null && isOpen()) {
-            isEndOfRequestsDue = false;
-            tell(Listener::requestsEnded);
-        }
-    }
-
-    private void deliver(Q request) {
-        try {
-            listener.request(request);
-        } catch (RuntimeException bug) {
-            failed(bug);
-        }
-    }
-
-    private boolean reserve(long bytes) {
-        try {
-            connection.reserve(bytes);
-            reservedBytes += bytes;
-            return true;
-        } catch (RefusedCall refused) {
-            abort(refused.error());
-            return false;
         }
     }
 
@@ -347,7 +314,7 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
                         || (credentials.isValid(caller.peer()) && !credentials.lacksUser(caller.peer())));
     }
 
-    private boolean isOpen() {
+    boolean isOpen() {
         return phase == Phase.ARRIVING || phase == Phase.RUNNING;
     }
 
@@ -371,11 +338,21 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
     void free() {
         connection.release(reservedBytes);
         reservedBytes = 0;
-        waitingRequest = null;
+        if (stream != null) {
+            stream.dropWaiting();
+        }
         connection.remove(this);
     }
 
-    private void tell(Consumer<Listener<Q>> event) {
+    void deliver(Q request) {
+        try {
+            listener.request(request);
+        } catch (RuntimeException bug) {
+            failed(bug);
+        }
+    }
+
+    void tell(Consumer<Listener<Q>> event) {
         try {
             event.accept(listener);
         } catch (RuntimeException bug) {

@@ -14,9 +14,9 @@ import io.grpc.ServerTransportFilter;
 import io.grpc.netty.NettyServerBuilder;
 import io.whatnot.core.wire.Tokens;
 import io.whatnot.node.etcd.call.EtcdMethod;
+import io.whatnot.node.etcd.connection.CallTransport;
 import io.whatnot.node.etcd.connection.Connection;
 import io.whatnot.node.etcd.connection.Connections;
-import io.whatnot.node.etcd.connection.OpenCall;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +50,7 @@ public final class GrpcServer {
                 .maxInboundMessageSize(Connection.MESSAGE_BYTES_MAX)
                 .maxInboundMetadataSize(Tokens.HEADER_BYTES_MAX)
                 .maxConcurrentCallsPerConnection(STREAMS_MAX)
-                .flowControlWindow(OpenCall.WINDOW_BYTES)
+                .flowControlWindow(CallTransport.WINDOW_BYTES)
                 .decompressorRegistry(DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
                 .permitKeepAliveTime(0, TimeUnit.SECONDS) // Go's client pings after data, to size its window
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)

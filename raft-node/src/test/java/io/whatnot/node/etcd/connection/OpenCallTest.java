@@ -5,21 +5,32 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.StringValue;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.whatnot.core.wire.PemFile;
+import io.whatnot.core.wire.TrialAuthority;
 import io.whatnot.node.etcd.call.EtcdCall;
 import io.whatnot.node.etcd.call.EtcdError;
 import io.whatnot.node.etcd.call.EtcdMethod;
 import io.whatnot.node.etcd.call.EtcdMethod.Shape;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.file.Path;
+import java.security.cert.Certificate;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The life of calls and their memory, with a transport that only records, and with time that the test counts. */
 final class OpenCallTest {
@@ -29,7 +40,7 @@ final class OpenCallTest {
     private final TestEngine engine = new TestEngine();
     private final Queue<Runnable> encoders = new ArrayDeque<>();
     private final Connections all = engine.connections(new Connections.Limits(4 * MIB, 4 * MIB), encoders::add);
-    private final Client client = new Client(1);
+    private final Client client = new Client(1, null);
 
     @AfterEach
     void nothingStaysCountedAfterTheConnectionIsClosed() {
@@ -103,7 +114,7 @@ final class OpenCallTest {
         }
         assertThatThrownBy(() -> client.open(Shape.UNARY)).hasMessage("etcdserver: too many requests");
 
-        Client other = new Client(2);
+        Client other = new Client(2, null);
         Call put = other.open(Shape.UNARY);
         put.call.requested(REQUEST, MIB / 2);
         assertThat(put.events).containsExactly("request");
@@ -181,6 +192,33 @@ final class OpenCallTest {
         assertThat(client.channel.isOpen()).isTrue();
     }
 
+    @Test
+    @Tag("thorough")
+    void aConnectionThatHasOutlivedItsCertificateIsRefusedAndClosed(@TempDir Path folder) throws IOException {
+        TrialAuthority.in(folder).issueForClient("ada", -3, Duration.ofDays(1));
+        Certificate[] chain = PemFile.certificates(folder.resolve("ada.pem")).toArray(Certificate[]::new);
+        SSLSession tls = (SSLSession) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {SSLSession.class}, (session, method, none) -> chain);
+        Client late = new Client(2, tls);
+
+        assertThatThrownBy(() -> late.open(Shape.UNARY)).hasMessageContaining("certificate has expired");
+        late.pass(1);
+        assertThat(late.channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void aClientThatSendsOnAndReadsNothingLosesItsConnection() {
+        client.channel.write(Unpooled.wrappedBuffer(new byte[MIB]));
+        byte[] requests = new byte[MIB];
+
+        for (int i = 0; i < 16; i++) {
+            client.channel.writeInbound(Unpooled.wrappedBuffer(requests));
+        }
+        assertThat(client.channel.isOpen()).isTrue();
+        client.channel.writeInbound(Unpooled.wrappedBuffer(requests));
+        assertThat(client.channel.isOpen()).isFalse();
+    }
+
     private static ByteString bytes(int size) {
         return ByteString.copyFrom(new byte[size]);
     }
@@ -189,7 +227,7 @@ final class OpenCallTest {
         final EmbeddedChannel channel;
         final Connection connection;
 
-        Client(int port) {
+        Client(int port, @Nullable SSLSession tls) {
             channel = new EmbeddedChannel() {
                 @Override
                 protected SocketAddress remoteAddress0() {
@@ -197,7 +235,7 @@ final class OpenCallTest {
                 }
             };
             channel.freezeTime();
-            connection = all.add(channel, null);
+            connection = all.add(channel, tls);
         }
 
         Call open(Shape shape) throws RefusedCall {
