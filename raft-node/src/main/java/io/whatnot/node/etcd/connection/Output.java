@@ -14,6 +14,9 @@ final class Output extends ChannelDuplexHandler {
     /** A client that reads less in a second counts as not reading. */
     private static final long READING_BYTES_MIN = 32 << 10;
 
+    /** Netty counts a buffer as unsent until its last byte has left, so a large one would hide that the client reads. */
+    private static final int PIECE_BYTES = 64 << 10;
+
     private static final long UNHEEDED_BYTES_MAX = 16 << 20;
 
     private final Connection connection;
@@ -42,6 +45,9 @@ final class Output extends ChannelDuplexHandler {
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         if (message instanceof ByteBuf bytes) {
             writtenBytes += bytes.readableBytes();
+            while (bytes.readableBytes() > PIECE_BYTES) {
+                context.write(bytes.readRetainedSlice(PIECE_BYTES));
+            }
         }
         context.write(message, promise);
     }

@@ -44,6 +44,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
@@ -56,12 +57,14 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 final class EtcdServerTest {
     private static final int MIB = 1 << 20;
+    private static final int HUGE_BYTES = 24 * MIB;
     private static final PutRequest EMPTY = PutRequest.getDefaultInstance();
     private static final PutRequest A =
             EMPTY.toBuilder().setKey(ByteString.copyFromUtf8("a")).build();
     private static final PutRequest LARGE =
             A.toBuilder().setValue(ByteString.copyFrom(new byte[MIB])).build();
 
+    private final CountDownLatch hugeRepliesGone = new CountDownLatch(2);
     private final TestEngine engine = new TestEngine();
     private final ExecutorService others = Executors.newSingleThreadExecutor();
     private final Connections connections = engine.connections(new Connections.Limits(16 * MIB, 16 * MIB), others);
@@ -77,6 +80,7 @@ final class EtcdServerTest {
         TxnRequest txn = TxnRequest.getDefaultInstance();
         List<EtcdMethod<?>> methods = List.of(
                 EtcdMethod.unary("test/Echo", List.of("/echo"), EMPTY, EMPTY, this::echo),
+                EtcdMethod.unary("test/Huge", List.of("/huge"), EMPTY, EMPTY, this::huge),
                 EtcdMethod.unary("test/Txn", List.of(), txn, txn, EtcdCall::reply),
                 new EtcdMethod<>("test/Each", List.of("/each"), EMPTY, EMPTY, Shape.BOTH_STREAM, true, Each::new),
                 new EtcdMethod<>(
@@ -224,6 +228,27 @@ final class EtcdServerTest {
 
     @Test
     @Tag("thorough")
+    void aLargeReplyReachesASlowClientButDoesNotWaitForOneThatReadsNothing() throws Exception {
+        try (Socket slow = connect();
+                Socket deaf = connect()) {
+            for (Socket each : List.of(slow, deaf)) {
+                each.getOutputStream()
+                        .write(post("/v3/huge", "Connection: close\r\n", "").getBytes(ISO_8859_1));
+            }
+            long received = 0;
+            for (int count = MIB; count == MIB; received += count) {
+                Thread.sleep(500); // the client is slow
+                count = slow.getInputStream().readNBytes(MIB).length;
+            }
+
+            assertThat(received).isGreaterThan(HUGE_BYTES * 4L / 3);
+            hugeRepliesGone.await();
+            assertThat(connections.counters()).containsEntry("etcd_over_limit", 1L);
+        }
+    }
+
+    @Test
+    @Tag("thorough")
     void requestsThatLackTheirEndCanNotFillTheMemory() throws IOException {
         try (Socket socket = connect()) {
             DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
@@ -267,6 +292,13 @@ final class EtcdServerTest {
         out.writeByte(type == Http2FrameTypes.HEADERS ? Http2Flags.END_HEADERS : 0);
         out.writeInt(stream);
         out.write(payload);
+    }
+
+    private void huge(EtcdCall call, PutRequest request) {
+        PutRequest reply = A.toBuilder()
+                .setValue(ByteString.copyFrom(new byte[HUGE_BYTES]))
+                .build();
+        call.reply(reply.toByteString(), hugeRepliesGone::countDown);
     }
 
     private void echo(EtcdCall call, PutRequest request) {
