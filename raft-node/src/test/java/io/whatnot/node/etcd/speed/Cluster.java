@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 /** The members of etcd or of Whatnot, and a client that sends its calls to each in turn, as etcd's own client does. */
 final class Cluster {
     /** Only ends a run that hangs. */
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final EventLoop loop;
     private final List<URI> urls;
