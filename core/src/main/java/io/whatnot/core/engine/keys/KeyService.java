@@ -177,6 +177,9 @@ public final class KeyService {
     /** The node has learned of a leader, or has lost it. */
     public void leaderIsKnown(boolean isKnown) {
         hub.leaderIsKnown(isKnown);
+        if (isKnown) {
+            keeper.leaderIsKnown();
+        }
     }
 
     public void close() {

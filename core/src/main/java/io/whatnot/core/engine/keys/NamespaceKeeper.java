@@ -39,9 +39,21 @@ final class NamespaceKeeper {
         }
     }
 
+    /** A lock may have created a dropped namespace again, as an empty one for elements. */
     void applied(State now) {
-        if (!now.elements().hasNamespace(namespace)) {
+        if (now.keys().space(namespace) == null
+                && (obstacle == null || !now.elements().hasNamespace(namespace))) {
             start();
+        }
+    }
+
+    /**
+     * Does not wait for the next attempt. After a loss of memory, the holder of a lock reclaims it and writes at once. If
+     * that write came first, it would be an element, and the namespace could never hold keys again.
+     */
+    void leaderIsKnown() {
+        if (!closed && state.get().keys().space(namespace) == null) {
+            submit(answer -> {});
         }
     }
 
@@ -57,8 +69,12 @@ final class NamespaceKeeper {
 
     private void create() {
         if (!closed) {
-            calls.submit(KeyService.request(new KeyCommand.Create(namespace)), Peer.HERE, 0, this::answered);
+            submit(this::answered);
         }
+    }
+
+    private void submit(Answer.Sink sink) {
+        calls.submit(KeyService.request(new KeyCommand.Create(namespace)), Peer.HERE, 0, sink);
     }
 
     private void answered(Answer answer) {

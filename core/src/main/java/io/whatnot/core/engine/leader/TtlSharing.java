@@ -86,10 +86,11 @@ public final class TtlSharing {
 
     /**
      * Returns the sink through which the answer to a command must go. A new key lease waits only for this node's disk:
-     * its client can't be told that less of the ttl is certain.
+     * its client can't be told that less of the ttl is certain. A keep-alive waits too, because a client that chose
+     * the id may never have heard of the grant.
      */
     public Answer.Sink guard(Command command, Answer.Sink sink) {
-        if (command instanceof KeyCommand.Grant) {
+        if (command instanceof KeyCommand.Grant || command instanceof KeyCommand.KeepAlive) {
             return answer -> storedTtl.whenStored(() -> sink.answer(answer));
         }
         return command instanceof SessionCommand session ? guardSession(session, sink) : sink;

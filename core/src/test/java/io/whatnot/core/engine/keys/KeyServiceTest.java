@@ -22,6 +22,7 @@ import io.whatnot.core.protocol.EntryCodec;
 import io.whatnot.core.protocol.RequestCodec;
 import io.whatnot.core.protocol.ResultCodec;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
 import io.whatnot.core.wire.Peer;
@@ -104,6 +105,18 @@ final class KeyServiceTest {
             keys.write(PATIENT, put("k" + key), answer -> {});
         }
         pass(100);
+    }
+
+    @Test
+    void aNewLeaderCreatesALostNamespaceBeforeAnyClientCanWriteThere() {
+        log.listener().following(null);
+        log.listener().restored(1, new NamespaceStateMachine().state());
+        log.apply(EntryCodec.encode(1, List.of(), FeatureLevel.NEWEST));
+
+        log.listener().leading(2, null);
+        log.commitAll();
+
+        assertThat(engine.state().keys().space("etcd")).isNotNull();
     }
 
     @Test
@@ -204,6 +217,19 @@ final class KeyServiceTest {
         log.written();
 
         assertThat(log.notes()).contains(32_768L);
+        assertThat(result(KeyResult.Alive.class).ttlSeconds()).isEqualTo(30);
+    }
+
+    @Test
+    void aKeepAliveDoesNotOvertakeAGrantThatWaitsForTheDisk() {
+        log.keepsNotes();
+        keys.write(PATIENT, new KeyCommand.Grant("etcd", "", 7, 30), lost -> {});
+        keys.write(PATIENT, new KeyCommand.KeepAlive("etcd", "", 7), answers::add);
+        log.commitAll();
+        assertThat(answers).isEmpty();
+
+        log.written();
+
         assertThat(result(KeyResult.Alive.class).ttlSeconds()).isEqualTo(30);
     }
 
