@@ -1,7 +1,9 @@
 package io.whatnot.core.state;
 
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.KeyCommand;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.state.keys.KeyLease;
 import io.whatnot.core.state.map.OrderedMap;
 import io.whatnot.core.state.session.Session;
 
@@ -20,6 +22,14 @@ public record TtlBounds(long longestMillis, long sharedMillis) {
 
     public static TtlBounds of(State state) {
         return new TtlBounds(state.longestTtlMillis, state.sharedTtlMillis);
+    }
+
+    /**
+     * The least that a survivor of a forced quorum waits, for clients that only the dead voters knew. A key lease is
+     * promised in full before all members have stored its ttl, because etcd's clients can't be promised less.
+     */
+    public static long unknownMillis(boolean servesKeys) {
+        return servesKeys ? KeyLease.recoveryMillis(KeyCommand.TTL_SECONDS_MAX) : USUAL_MILLIS;
     }
 
     /** How long a client may count on a session. Below level 12 nothing is shared, and this does not limit it. */

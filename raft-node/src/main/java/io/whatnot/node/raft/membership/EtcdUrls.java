@@ -54,7 +54,8 @@ public final class EtcdUrls {
         return raft.equals(self) ? own : urls.getOrDefault(raft, "");
     }
 
-    String own() {
+    /** The URL of this node; empty if it has no port for etcd. */
+    public String own() {
         return own;
     }
 

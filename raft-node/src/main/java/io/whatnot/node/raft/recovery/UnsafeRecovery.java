@@ -111,7 +111,8 @@ public final class UnsafeRecovery implements RpcProcessor<ForceRequest> {
      * For how long clients may count on sessions that only the dead voters knew. From level 12 on, a longer time is
      * promised only when all members have stored it. A cluster without an id is below that level.
      */
-    private static long unknownTtlMillis(RaftMetadata known) {
-        return known.clusterId() == 0 ? SessionCommand.TTL_MILLIS_MAX : TtlBounds.USUAL_MILLIS;
+    private long unknownTtlMillis(RaftMetadata known) {
+        boolean servesKeys = !members.etcdUrls().own().isEmpty();
+        return known.clusterId() == 0 ? SessionCommand.TTL_MILLIS_MAX : TtlBounds.unknownMillis(servesKeys);
     }
 }
