@@ -33,40 +33,45 @@ record SeedRun(long seed, Outcome outcome, Optional<String> failure) {
 
     /** Runs only the world with one fault at a time. */
     static SeedRun ofQuietWorld(long seed) {
-        return of(seed, 0, RecoverySimulator.faults(seed), RecoverySimulator::run);
+        return of(seed, "--steps 0", RecoverySimulator.faults(seed), RecoverySimulator::run);
     }
 
     /** Runs only the world whose cluster loses its memory. */
     static SeedRun ofForgetfulWorld(long seed) {
-        return of(seed, 0, LossSimulator.losses(seed), LossSimulator::run);
+        return of(seed, "--steps 0", LossSimulator.losses(seed), LossSimulator::run);
+    }
+
+    /** Runs only the world of etcd's clients. */
+    static SeedRun ofEtcdWorld(long seed, int faultCount) {
+        return of(seed, "--etcd --steps " + faultCount, EtcdSimulator.faults(seed, faultCount), EtcdSimulator::run);
     }
 
     /** Runs only the world in which faults overlap. */
     static SeedRun ofBusyWorld(long seed, int stepCount) {
-        return of(seed, stepCount, Simulator.steps(seed, stepCount), Simulator::run);
+        return of(seed, "--steps " + stepCount, Simulator.steps(seed, stepCount), Simulator::run);
     }
 
-    private static <T> SeedRun of(long seed, int stepCount, List<T> steps, Runner<T> runner) {
+    private static <T> SeedRun of(long seed, String options, List<T> steps, Runner<T> runner) {
         Outcome outcome = runner.run(seed, steps, false);
         Outcome again = ONCE ? outcome : runner.run(seed, steps, false);
         if (outcome.hash() != again.hash()) {
             return new SeedRun(
                     seed,
                     outcome,
-                    Optional.of(command(seed, stepCount) + "\nThe same seed did not do the same twice: "
+                    Optional.of(command(seed, options) + "\nThe same seed did not do the same twice: "
                             + Long.toHexString(outcome.hash()) + " and " + Long.toHexString(again.hash())));
         }
         return new SeedRun(
                 seed,
                 outcome,
-                outcome.isFine() ? Optional.empty() : Optional.of(tell(seed, stepCount, steps, runner, outcome)));
+                outcome.isFine() ? Optional.empty() : Optional.of(tell(seed, options, steps, runner, outcome)));
     }
 
-    private static <T> String tell(long seed, int stepCount, List<T> steps, Runner<T> runner, Outcome outcome) {
+    private static <T> String tell(long seed, String options, List<T> steps, Runner<T> runner, Outcome outcome) {
         StringBuilder words = new StringBuilder("Seed " + seed + " breaks:\n");
         outcome.violations()
                 .forEach(violation -> words.append("  ").append(violation).append('\n'));
-        words.append("Once more:\n  ").append(command(seed, stepCount)).append('\n');
+        words.append("Once more:\n  ").append(command(seed, options)).append('\n');
         List<T> fewer = Shrinker.shrink(
                 steps,
                 SHRINKING_TRIES,
@@ -85,7 +90,7 @@ record SeedRun(long seed, Outcome outcome, Optional<String> failure) {
         return words.toString();
     }
 
-    private static String command(long seed, int stepCount) {
-        return "scripts/simulate --seed " + seed + " --seeds 1 --steps " + stepCount;
+    private static String command(long seed, String options) {
+        return "scripts/simulate --seed " + seed + " --seeds 1 " + options;
     }
 }

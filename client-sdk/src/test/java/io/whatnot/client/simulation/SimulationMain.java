@@ -3,33 +3,36 @@ package io.whatnot.client.simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 
 /** Runs seeds, as many at once as there are processors; see {@code scripts/simulate}. */
 final class SimulationMain {
     private final AtomicLong next;
     private final long end;
-    private final int steps;
+    private final LongFunction<SeedRun> worlds;
     private final boolean hashes;
     private long operations;
     private long faults;
     private long violations;
 
-    private SimulationMain(long first, long seeds, int steps, boolean hashes) {
+    private SimulationMain(long first, long seeds, LongFunction<SeedRun> worlds, boolean hashes) {
         this.next = new AtomicLong(first);
         this.end = first + seeds;
-        this.steps = steps;
+        this.worlds = worlds;
         this.hashes = hashes;
     }
 
     /**
      * Runs them; the last line tells how many there were and what was found.
      *
-     * @param args {@code --seeds N}, {@code --seed S} for the first, {@code --steps N}, {@code --hashes} to print each
+     * @param args {@code --seeds N}, {@code --seed S} for the first, {@code --steps N}, {@code --hashes} to print each,
+     *     {@code --etcd} for the world of etcd's clients
      */
     public static void main(String[] args) throws InterruptedException {
         long seeds = 200;
         long first = 1;
-        int steps = 2_000;
+        boolean etcd = List.of(args).contains("--etcd");
+        int steps = etcd ? EtcdSimulator.FAULTS_OF_A_SEED : 2_000;
         boolean hashes = false;
         for (int i = 0; i < args.length; i++) {
             switch (args[i]) {
@@ -37,10 +40,13 @@ final class SimulationMain {
                 case "--seed" -> first = Long.parseLong(args[++i]);
                 case "--steps" -> steps = Integer.parseInt(args[++i]);
                 case "--hashes" -> hashes = true;
+                case "--etcd" -> {}
                 default -> throw new IllegalArgumentException("unknown option " + args[i]);
             }
         }
-        SimulationMain main = new SimulationMain(first, seeds, steps, hashes);
+        int count = steps;
+        SimulationMain main = new SimulationMain(
+                first, seeds, seed -> etcd ? SeedRun.ofEtcdWorld(seed, count) : SeedRun.of(seed, count), hashes);
         main.run();
         System.out.println("seeds=" + seeds + " operations=" + main.operations + " faults=" + main.faults
                 + " violations=" + main.violations);
@@ -61,7 +67,7 @@ final class SimulationMain {
 
     private void runSeeds() {
         for (long seed = next.getAndIncrement(); seed < end; seed = next.getAndIncrement()) {
-            add(SeedRun.of(seed, steps));
+            add(worlds.apply(seed));
         }
     }
 

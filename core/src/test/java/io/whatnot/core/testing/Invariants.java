@@ -87,6 +87,11 @@ public final class Invariants {
             checkSession(session.key(), session.value());
         }
         checkAccess();
+        bytes += state.keys().bytes();
+        state.keys()
+                .spaces()
+                .forEach(space -> space.leases()
+                        .forEach(lease -> noteDeadline(lease.value().deadlineMillis(), lease.value())));
         bytes += 100L * state.reclaimedCount();
         if (state.isRecovering()) {
             noteDeadline(state.recoveringUntilMillis(), "the recovery");

@@ -2,6 +2,7 @@ package io.whatnot.node.faults;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
+import io.grpc.TlsChannelCredentials;
 import io.whatnot.client.Credentials;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Tls;
@@ -117,6 +118,19 @@ record Certificates(boolean secure) implements AutoCloseable {
         }
         ChannelCredentials used = credentials;
         return new GrpcWire(endpoint -> PeerChannels.open(endpoint, used), PeerChannels::callingLoop);
+    }
+
+    /** How the administrator's clients of etcd's API connect. */
+    static ChannelCredentials ofEtcdClient() throws IOException {
+        if (!areUsed()) {
+            return InsecureChannelCredentials.create();
+        }
+        return TlsChannelCredentials.newBuilder()
+                .trustManager(folder().resolve("ca.pem").toFile())
+                .keyManager(
+                        folder().resolve(ADMINISTRATOR + ".pem").toFile(),
+                        folder().resolve(ADMINISTRATOR + ".key").toFile())
+                .build();
     }
 
     /** Whether this process is to use certificates. */

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  */
 final class FaultsMain {
     private static final String USAGE =
-            "--seconds S --seed N --nodes 3|5 [--log memory|rocksdb] [--secure] [--faults kill,pause,...]";
+            "--seconds S --seed N --nodes 3|5 [--log memory|rocksdb] [--secure] [--etcd] [--faults kill,pause,...]";
 
     private FaultsMain() {}
 
@@ -56,10 +56,10 @@ final class FaultsMain {
         int nodes = 3;
         FaultyCluster.LogKept log = FaultyCluster.LogKept.MEMORY;
         String faults = Arrays.stream(Fault.values()).map(Fault::toString).collect(Collectors.joining(","));
-        boolean secure = false;
+        boolean secure = List.of(arguments).contains("--secure");
+        boolean etcd = List.of(arguments).contains("--etcd");
         for (int i = 0; i < arguments.length; i += 2) {
-            if (arguments[i].equals("--secure")) {
-                secure = true;
+            if (arguments[i].equals("--secure") || arguments[i].equals("--etcd")) {
                 i--;
                 continue;
             }
@@ -88,6 +88,7 @@ final class FaultsMain {
         }
         Path target = Files.createDirectories(Path.of("target", "faults").toAbsolutePath());
         Path folder = Files.createTempDirectory(target, "seed-" + seed + "-");
-        return new FaultsRun.Plan(Duration.ofSeconds(seconds), seed, nodes, log, List.copyOf(kinds), secure, folder);
+        return new FaultsRun.Plan(
+                Duration.ofSeconds(seconds), seed, nodes, log, List.copyOf(kinds), secure, etcd, folder);
     }
 }

@@ -21,6 +21,7 @@ final class FaultsRun implements Run {
      * @param time for how long faults are inflicted
      * @param seed all chance of the faults; what happens besides is up to the machine
      * @param secure whether with TLS and access control
+     * @param etcd whether clients of etcd's API work beside the others
      * @param folder everything that the run leaves behind
      */
     record Plan(
@@ -30,6 +31,7 @@ final class FaultsRun implements Run {
             FaultyCluster.LogKept log,
             List<Fault> faults,
             boolean secure,
+            boolean etcd,
             Path folder) {}
 
     /**
@@ -97,14 +99,15 @@ final class FaultsRun implements Run {
                         Certificates.use(plan.secure(), plan.folder().resolve("certificates"), network);
                 ProtectedCounters counters = new ProtectedCounters(
                         network.spareAddress(), words -> violated("W3 a protected counter", words));
-                FaultyCluster cluster = FaultyCluster.start(network, plan.folder(), plan.log())) {
+                FaultyCluster cluster = FaultyCluster.start(network, plan.folder(), plan.log(), plan.etcd())) {
             out.accept(certificates.summary());
             if (!cluster.await(START, () -> cluster.disturbance() == null)) {
                 throw new IllegalStateException("the cluster does not come up: " + cluster.disturbance());
             }
             try (LeaderSampling sampling = LeaderSampling.start(network, leaders);
                     FaultyClients clients =
-                            FaultyClients.start(network, plan.folder(), counters.endpoint(), plan.seed() + 1)) {
+                            FaultyClients.start(network, plan.folder(), counters.endpoint(), plan.seed() + 1);
+                    EtcdClients etcd = plan.etcd() ? EtcdClients.start(cluster, plan.seed() + 2) : null) {
                 Nemesis nemesis =
                         new Nemesis(cluster, clients, losses, plan.seed(), plan.faults(), this::violated, out);
                 nemesis.run(plan.time());
@@ -114,6 +117,9 @@ final class FaultsRun implements Run {
                         + nemesis.writableMillisMax() + " ms; the cluster lost its memory " + losses.count()
                         + " times");
                 clients.stop().forEach(words -> violated("the end", words));
+                if (etcd != null) {
+                    out.accept(etcd.conclude(plan.folder(), this::violated));
+                }
                 out.accept(sampling.summary());
                 Map<String, FinalChecks.Connector> replicas = new TreeMap<>();
                 IntStream.range(0, cluster.size())

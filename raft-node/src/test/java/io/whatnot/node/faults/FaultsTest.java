@@ -39,6 +39,7 @@ final class FaultsTest {
                 Fault.parse(
                         "kill-leader,kill-follower,pause-leader,leader-alone,one-way,kill-client,break-connections"),
                 true,
+                false,
                 Files.createTempDirectory(folder, "test-"));
         List<String> printed = new ArrayList<>();
         FaultsRun run = new FaultsRun(plan, printed::add);
@@ -73,9 +74,10 @@ final class FaultsTest {
     @Test
     void whatIsAskedForIsReadOrRefusedWithWhatMayBeWritten() throws Exception {
         FaultsRun.Plan plan =
-                FaultsMain.plan("--seconds 7 --seed 3 --nodes 5 --log rocksdb --faults kill".split(" ", -1));
+                FaultsMain.plan("--seconds 7 --seed 3 --nodes 5 --etcd --log rocksdb --faults kill".split(" ", -1));
         assertThat(plan.time()).isEqualTo(Duration.ofSeconds(7));
         assertThat(plan.nodes()).isEqualTo(5);
+        assertThat(plan.etcd()).isTrue();
         assertThat(plan.log()).isEqualTo(FaultyCluster.LogKept.ROCKSDB);
         assertThat(plan.faults()).contains(Fault.KILL_ALL).doesNotContain(Fault.DELAY);
         assertThatThrownBy(() -> FaultsMain.plan(new String[] {"--nodes", "4"})).hasMessageContaining("3 or 5");

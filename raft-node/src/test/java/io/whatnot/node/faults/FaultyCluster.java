@@ -43,6 +43,7 @@ final class FaultyCluster implements AutoCloseable {
     private final FaultyNetwork network;
     private final Path folder;
     private final LogKept kept;
+    private final boolean servesEtcd;
     private final List<NodeProcess> processes = new ArrayList<>();
     /** How often another node has taken the place of one. */
     private final int[] successions;
@@ -51,16 +52,18 @@ final class FaultyCluster implements AutoCloseable {
     private final TreeSet<Integer> away = new TreeSet<>();
     private final GrpcWire wire = Certificates.wire();
 
-    private FaultyCluster(FaultyNetwork network, Path folder, LogKept kept) {
+    private FaultyCluster(FaultyNetwork network, Path folder, LogKept kept, boolean servesEtcd) {
         this.network = network;
         this.folder = folder;
         this.kept = kept;
+        this.servesEtcd = servesEtcd;
         this.successions = new int[network.nodes()];
     }
 
     /** Starts all nodes; what they print and keep is in that folder. */
-    static FaultyCluster start(FaultyNetwork network, Path folder, LogKept kept) throws IOException {
-        FaultyCluster cluster = new FaultyCluster(network, folder, kept);
+    static FaultyCluster start(FaultyNetwork network, Path folder, LogKept kept, boolean servesEtcd)
+            throws IOException {
+        FaultyCluster cluster = new FaultyCluster(network, folder, kept, servesEtcd);
         Files.createDirectories(folder);
         for (int node = 0; node < network.nodes(); node++) {
             cluster.processes.add(cluster.launch(node));
@@ -96,6 +99,9 @@ final class FaultyCluster implements AutoCloseable {
         arguments.addAll(Certificates.ofNode());
         if (kept == LogKept.ROCKSDB) {
             arguments.add("--raft.log=rocksdb");
+        }
+        if (servesEtcd) {
+            arguments.add("--listen.etcd=" + network.etcdListener(node));
         }
         if (successions[node] > 0) {
             arguments.add("--join");

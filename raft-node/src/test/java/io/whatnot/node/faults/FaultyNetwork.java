@@ -57,6 +57,7 @@ final class FaultyNetwork implements AutoCloseable {
     private final String block;
     private final int[] clientPorts;
     private final int[] raftPorts;
+    private final int[] etcdPorts;
     private final Link[][] links;
     /** Which of its two addresses each node's name has. */
     private final int[] sides;
@@ -72,6 +73,7 @@ final class FaultyNetwork implements AutoCloseable {
         this.block = block;
         this.clientPorts = freePorts();
         this.raftPorts = freePorts();
+        this.etcdPorts = freePorts();
         this.links = new Link[processes][processes];
         this.sides = new int[nodes];
         this.occupants = new Occupant[nodes][];
@@ -125,9 +127,7 @@ final class FaultyNetwork implements AutoCloseable {
         for (int from = 0; from < links.length; from++) {
             for (int side = 0; side < 2 && from != to; side++) {
                 listen(from, to, side, clientPorts[to]);
-                if (from < nodes) {
-                    listen(from, to, side, raftPorts[to]);
-                }
+                listen(from, to, side, from < nodes ? raftPorts[to] : etcdPorts[to]);
             }
         }
     }
@@ -142,6 +142,7 @@ final class FaultyNetwork implements AutoCloseable {
         for (int attempt = 0; attempt < 10; attempt++) {
             clientPorts[node] = FreePorts.port(address(node));
             raftPorts[node] = FreePorts.port(address(node));
+            etcdPorts[node] = FreePorts.port(address(node));
             try {
                 listen(node);
                 return;
@@ -244,6 +245,15 @@ final class FaultyNetwork implements AutoCloseable {
 
     String raftListener(int node) {
         return address(node) + ":" + raftPorts[node];
+    }
+
+    String etcdListener(int node) {
+        return address(node) + ":" + etcdPorts[node];
+    }
+
+    /** Where a client reaches a node's port for etcd now, over the links of that process. */
+    InetSocketAddress etcdAddress(int process, int node) {
+        return new InetSocketAddress(proxyAddress(process, node, sides[node]), etcdPorts[node]);
     }
 
     /** An address that no node and no proxy has. */

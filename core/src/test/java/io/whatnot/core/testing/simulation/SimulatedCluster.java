@@ -1,6 +1,7 @@
 package io.whatnot.core.testing.simulation;
 
 import io.whatnot.core.engine.Engine;
+import io.whatnot.core.engine.keys.KeyService;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.SessionCommand;
@@ -47,6 +48,9 @@ public final class SimulatedCluster {
     private static final class Node {
         final SimulatedProcess process;
         final Engine engine;
+
+        @Nullable
+        KeyService keys;
 
         Node(SimulatedProcess process, Engine engine) {
             this.process = process;
@@ -163,7 +167,8 @@ public final class SimulatedCluster {
     public SimulatedCluster afterForcedQuorum(String survivor) {
         State kept =
                 chance.nextBoolean() ? Objects.requireNonNull(state(survivor)) : new NamespaceStateMachine().state();
-        long ttlMillis = Math.max(log.storedTtlMillis(survivor), TtlBounds.USUAL_MILLIS);
+        boolean servesKeys = nodes.values().stream().anyMatch(node -> node.keys != null);
+        long ttlMillis = Math.max(log.storedTtlMillis(survivor), TtlBounds.unknownMillis(servesKeys));
         return reform(
                 kept,
                 names.stream()
@@ -235,6 +240,15 @@ public final class SimulatedCluster {
     public @Nullable State state(String name) {
         Node node = nodes.get(name);
         return node == null ? null : node.engine.state();
+    }
+
+    /** The way into a node's key namespace, which the first call opens; null if the node is down. */
+    public @Nullable KeyService keys(String name, String namespace) {
+        Node node = nodes.get(name);
+        if (node != null && node.keys == null) {
+            node.keys = node.engine.keys(namespace);
+        }
+        return node == null ? null : node.keys;
     }
 
     // ---- nodes come and go
