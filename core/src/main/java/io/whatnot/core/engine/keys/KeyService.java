@@ -189,8 +189,14 @@ public final class KeyService {
 
     private @Nullable Refused obstacleToWatches() {
         Refused ofNode = node.obstacle();
-        Refused ofNamespace = node.state().keys().space(namespace) == null ? keeper.obstacle() : null;
-        return ofNode != null || ofNamespace == null ? ofNode : explained(ofNamespace);
+        return ofNode != null || node.state().keys().space(namespace) != null ? ofNode : obstacleToNamespace();
+    }
+
+    /** Why the namespace can't be created; null if waiting for a moment may help. */
+    private @Nullable Refused obstacleToNamespace() {
+        State state = node.state();
+        boolean isTooOld = state.level() < FeatureLevel.TWELFTH && state.isFounded() && node.hasCaughtUp();
+        return isTooOld ? levelTooLow(state) : keeper.obstacle();
     }
 
     static Request request(KeyCommand command) {
@@ -270,16 +276,29 @@ public final class KeyService {
                         sendLater(node.leader().isEmpty() ? noLeader() : refused);
                     }
                 }
-                case NO_SUCH_NAMESPACE -> {
-                    Refused obstacle = keeper.obstacle();
-                    if (obstacle == null) {
-                        sendLater(new Refused(
-                                ErrorCode.UNAVAILABLE, "the namespace " + namespace + " is being created; try again"));
+                case NO_SUCH_NAMESPACE -> awaitNamespace();
+                case UNSUPPORTED -> {
+                    if (hadNoEffect) { // refused for the feature level, which a new cluster sets only after its
+                        // election
+                        awaitNamespace();
                     } else {
-                        end(explained(obstacle));
+                        end(refused);
                     }
                 }
-                default -> end(explained(refused));
+                default -> end(refused);
+            }
+        }
+
+        private void awaitNamespace() {
+            State state = node.state();
+            Refused obstacle = obstacleToNamespace();
+            if (obstacle != null) {
+                end(obstacle);
+            } else if (state.level() >= FeatureLevel.TWELFTH) {
+                sendLater(new Refused(
+                        ErrorCode.UNAVAILABLE, "the namespace " + namespace + " is being created; try again"));
+            } else {
+                sendLater(levelTooLow(state));
             }
         }
 
@@ -367,15 +386,10 @@ public final class KeyService {
         return new Refused(ErrorCode.UNAVAILABLE, NO_LEADER);
     }
 
-    /** A leader of an earlier release says only that it can't read the command. */
-    private Refused explained(Refused refused) {
-        int level = node.state().level();
-        if (refused.code() != ErrorCode.UNSUPPORTED || level >= FeatureLevel.TWELFTH || !node.hasCaughtUp()) {
-            return refused;
-        }
+    private static Refused levelTooLow(State state) {
         return new Refused(
                 ErrorCode.UNSUPPORTED,
-                "keys need feature level " + FeatureLevel.TWELFTH + ", and the cluster is at " + level
+                "keys need feature level " + FeatureLevel.TWELFTH + ", and the cluster is at " + state.level()
                         + ": upgrade all nodes, then run \"whatnot admin level " + FeatureLevel.TWELFTH + "\"");
     }
 }

@@ -57,7 +57,7 @@ final class NamespaceKeeper {
         }
     }
 
-    /** Why the namespace can't be created, if waiting for a moment will not help; otherwise null. */
+    /** The limit that keeps the namespace from being created; null if there is none. */
     @Nullable
     Refused obstacle() {
         return obstacle;
@@ -79,11 +79,13 @@ final class NamespaceKeeper {
 
     private void answered(Answer answer) {
         if (answer.result() instanceof Refused refused) {
-            boolean passes = refused.code() == ErrorCode.UNAVAILABLE || refused.code() == ErrorCode.RATE_LIMITED;
-            obstacle = passes ? null : refused;
+            boolean isForNow = refused.code() == ErrorCode.UNAVAILABLE || refused.code() == ErrorCode.RATE_LIMITED;
+            boolean lacksLevel = refused.code() == ErrorCode.UNSUPPORTED && answer.notProposed();
+            obstacle = refused.code() == ErrorCode.RESOURCE_EXHAUSTED ? refused : null;
             // If the name is taken, there is no use in asking again until that namespace is dropped.
-            if (passes || answer.notProposed() || !state.get().elements().hasNamespace(namespace)) {
-                scheduler.schedule(passes ? SOON_MILLIS : LATER_MILLIS, this::create);
+            if (isForNow || answer.notProposed() || !state.get().elements().hasNamespace(namespace)) {
+                boolean isSoon = isForNow || (lacksLevel && !state.get().isFounded());
+                scheduler.schedule(isSoon ? SOON_MILLIS : LATER_MILLIS, this::create);
                 return;
             }
         } else {

@@ -120,6 +120,37 @@ final class KeyServiceTest {
     }
 
     @Test
+    void aCallWaitsUntilANewClusterHasItsLevel() {
+        ScriptedLog fresh = new ScriptedLog();
+        serve(fresh).write(PATIENT, put("a"), answers::add);
+        clock.pass(300);
+        assertThat(answers).isEmpty();
+
+        fresh.apply(EntryCodec.encode(1, List.of(), FeatureLevel.NEWEST));
+        for (int i = 0; i < 50; i++) {
+            clock.pass(10);
+            fresh.commitAll();
+        }
+
+        assertThat(answers).containsExactly(new Result.Keyed(2, new KeyResult.Stored(2, null)));
+    }
+
+    @Test
+    void aClusterAtAnOlderLevelSaysAtOnceWhatToDo() {
+        ScriptedLog older = new ScriptedLog();
+        KeyService service = serve(older);
+        older.apply(EntryCodec.encode(1, List.of(), FeatureLevel.STRICTER_ACCESS));
+
+        service.write(PATIENT, put("a"), answers::add);
+        service.read(PATIENT, ALL, false, answers::add);
+
+        assertThat(answers)
+                .hasSize(2)
+                .allSatisfy(answer -> assertThat(((Result.Refused) answer).message())
+                        .contains("the cluster is at 11", "whatnot admin level 12"));
+    }
+
+    @Test
     void aWriteWaitsForAnElection() {
         log.listener().following(null);
         keys.write(PATIENT, put("a"), answers::add);
@@ -294,6 +325,15 @@ final class KeyServiceTest {
                 .flatMap(V1.ControlReply::getAnswersList)
                 .map(answer -> answer.getResult().getRefused().getCode())
                 .containsExactly(V1.ErrorCode.PERMISSION_DENIED);
+    }
+
+    /** Another node, which leads a cluster without a feature level. */
+    private KeyService serve(ScriptedLog other) {
+        Engine node = new Engine(
+                new Engine.Options("test", "here:1", 500), other, clock, Runnable::run, Runnable::run, leader);
+        node.start();
+        other.listener().leading(1, null);
+        return node.keys("etcd");
     }
 
     private static KeyCommand put(String key) {
