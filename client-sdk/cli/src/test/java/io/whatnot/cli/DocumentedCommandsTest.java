@@ -231,6 +231,8 @@ final class DocumentedCommandsTest {
         }
         // The quickstart's are run by a test of their own.
         commands.removeIf(command -> command.startsWith("scripts/whatnot -n index "));
+        // These need etcdctl. scripts/check-etcd-clients has them.
+        commands.removeIf(command -> command.startsWith("scripts/whatnot -n etcd "));
         return commands;
     }
 
