@@ -149,6 +149,7 @@ final class AdminCommands {
             }
             state.epoch = epoch;
             state.revision = Math.max(state.revision, Revision.startOf(epoch));
+            KeyNamespaces.emptyHistories(state);
         }
         return new Result.Done(new Revision(state.revision));
     }

@@ -89,7 +89,17 @@ final class KeyNamespaces {
                     space.forget(Objects.requireNonNull(space.get(key.key())));
                 }
             }
-            space.history().dropBefore(state.revision);
+        }
+        emptyHistories(state);
+    }
+
+    /**
+     * Makes all revisions before the current one compacted. After an epoch was raised, a client may name a revision of the
+     * store that this cluster replaces, and our history would give it wrong keys and events.
+     */
+    static void emptyHistories(State state) {
+        for (KeySpace space : state.keys.spaces()) {
+            state.editKeys(space.name()).history().dropBefore(state.revision);
         }
     }
 

@@ -3,7 +3,6 @@ package io.whatnot.core.state.keys;
 import static io.whatnot.core.state.Answers.done;
 import static io.whatnot.core.state.Answers.refused;
 import static io.whatnot.core.state.keys.KeyClient.at;
-import static io.whatnot.core.state.keys.KeyClient.found;
 import static io.whatnot.core.state.keys.KeyClient.keyed;
 import static io.whatnot.core.state.keys.KeyClient.ok;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -114,13 +113,14 @@ class KeyLeasesTest {
     }
 
     @Test
-    void anEpochThatAnOperatorRaisesLosesNothing() {
+    void anEpochThatAnOperatorRaisesEndsOnlyTheHistory() {
         long lease = client.lease(10);
         ok(client.putUnder(lease, "lock"));
         done(machine.open("operator").send(new AdminCommand.RaiseEpoch(7)));
 
         assertThat(keyed(client.keepAlive(lease))).isEqualTo(new KeyResult.Alive(lease, 10));
-        assertThat(found(keyed(client.read(at(2, KeyRange.ALL))))).containsExactly("lock=leased");
+        assertThat(client.keys()).containsExactly("lock=leased");
+        assertThat(keyed(client.read(at(2, KeyRange.ALL)))).isEqualTo(Problem.COMPACTED);
     }
 
     @Test

@@ -125,6 +125,7 @@ class KeyModelTest {
                 model = new ReferenceKeys(machine.revision(), machine.now());
             } else if (choice == 1) {
                 done(operator.send(new AdminCommand.RaiseEpoch(machine.state().epoch() + 1)));
+                model.oldestRevision = Revision.startOf(machine.state().epoch());
             } else {
                 done(operator.set("keyHistoryBytesMax", 1 << (10 + random.nextInt(12))));
             }
