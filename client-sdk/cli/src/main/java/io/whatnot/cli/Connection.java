@@ -67,7 +67,7 @@ final class Connection {
             converter = Seconds.class,
             paramLabel = "DURATION",
             description = "The time to wait for an answer of the cluster; default: 10s, 3s for status, and 60s for"
-                    + " member and found. For restore it is at least 60s.")
+                    + " member, found and copy-etcd. For restore it is at least 60s.")
     private @Nullable Duration timeout;
 
     @Option(
@@ -232,7 +232,8 @@ final class Connection {
         return secret == null ? null : Tls.secret(secret);
     }
 
-    private @Nullable Credentials credentials() {
+    @Nullable
+    Credentials credentials() {
         if (user != null && tokenFile != null) {
             throw new IllegalArgumentException("both a user and a token are set; use --user or --token-file");
         }

@@ -61,6 +61,7 @@ public final class Whatnot {
             TransferCommands.Import.class,
             BackupCommands.Backup.class,
             BackupCommands.Restore.class,
+            CopyEtcdCommand.class,
             AccessCommands.OfUsers.class,
             AccessCommands.OfRoles.class,
             AccessCommands.Grant.class,

@@ -50,10 +50,14 @@ final class DocumentedCommandsTest {
             Map.entry("scripts/certs", "is whatnot certs, which AccessCommandsTest runs"),
             Map.entry("scripts/check-alerts", "needs promtool"),
             Map.entry("scripts/check-api", "builds the jars of a release; CI runs it"),
+            Map.entry("scripts/check-apiserver", "needs the programs of Kubernetes"),
             Map.entry("scripts/check-elastic", "runs for minutes"),
+            Map.entry("scripts/check-etcd", "needs a real etcd"),
+            Map.entry("scripts/check-etcd-clients", "needs the clients of etcd"),
             Map.entry("scripts/check-kubernetes", "needs the programs of Kubernetes"),
             Map.entry("scripts/cluster", "ClusterScriptTest runs each of its commands"),
             Map.entry("scripts/compare", "runs for minutes"),
+            Map.entry("scripts/compare-etcd", "runs for minutes"),
             Map.entry("scripts/compatibility", "builds the releases, and runs for minutes; CI runs it"),
             Map.entry("scripts/demo", "builds the project, and starts a cluster of its own"),
             Map.entry("scripts/faults", "runs for minutes"),
@@ -73,6 +77,7 @@ final class DocumentedCommandsTest {
     /** Commands of {@code whatnot} that are parsed and not carried out, and why. */
     private static final Map<String, String> ONLY_PARSED = Map.of(
             "member", "changes the cluster; MembershipClusterTest and ClusterScriptTest do that",
+            "copy-etcd", "needs an etcd; scripts/check-etcd-clients has it",
             "found", "needs an elastic instance; FoundCallsTest has it",
             "user", "needs access control; AccessCommandsTest has it",
             "role", "needs access control; AccessCommandsTest has it",

@@ -2,6 +2,7 @@ package io.whatnot.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.cli.etcd.Copy;
 import io.whatnot.client.Admin;
 import io.whatnot.client.NodeStatus;
 import io.whatnot.core.model.ElementView;
@@ -27,6 +28,7 @@ final class JsonKeysTest {
     private static final List<Class<?>> SHOWN = List.of(
             Admin.Member.class,
             Admin.Restored.class,
+            Copy.Copied.class,
             ElementView.class,
             NodeStatus.class,
             Result.Decision.class,
@@ -60,6 +62,7 @@ final class JsonKeysTest {
             Blocker: id waiting target holder owner label sinceMillis remainingMillis
             Blocking: id waiting target holder owner label since from blockedMillis ended
             Contended: lock waiting
+            Copied: revision keys bytes leases expired sourceChange
             Decision: revision allowed role permission
             Deleted: revision count
             Done: revision
