@@ -126,6 +126,15 @@ end_measurement() {
   rm -rf "$work"
 }
 
+# await COMMAND...: repeats the command until it succeeds, with its output in $work/last. The limit only ends a check that hangs.
+await() {
+  local deadline=$((SECONDS + 180))
+  until "$@" >"$work/last" 2>&1; do
+    [ $SECONDS -lt $deadline ] || die "This is still false after 180 s: $* $(head -c 500 "$work/last")"
+    sleep 0.2
+  done
+}
+
 # run_generator CLASS ARGUMENT...: runs a load generator until it ends.
 run_generator() {
   local cli=$root/client-sdk/cli/target

@@ -18,17 +18,11 @@ start() {
   started="$! $started"
 }
 
-await() {
-  local deadline=$((SECONDS + 180))
-  until "$@" >"$work/last" 2>&1; do
-    [ $SECONDS -lt $deadline ] || die "This is still false after 180 s: $* $(cat "$work/last")"
-    sleep 0.5
-  done
-}
-
-# Starts etcd and kube-apiserver. Sets the variables that name the server to kubectl and to a pod.
+# start_api_server [STORE [FLAG...]]: starts kube-apiserver on the store with these URLs, or on an etcd of its own. Sets the variables that name
+# the server to kubectl and to a pod.
+# shellcheck disable=SC2120 # the arguments are optional
 start_api_server() {
-  local port token
+  local store=${1:-unix://etcd:1} port token
   # The programs must talk only to each other, whatever cluster or proxy the user has configured.
   unset HTTP_PROXY HTTPS_PROXY ALL_PROXY http_proxy https_proxy all_proxy KUBERNETES_SERVICE_HOST KUBERNETES_SERVICE_PORT KUBERNETES_MASTER
   unset "${!WHATNOT_KUBERNETES_@}" WHATNOT_ADDRESS
@@ -37,7 +31,7 @@ start_api_server() {
   while (exec 3<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do port=$((port + 1)); done
   token=$(openssl rand -hex 16)
   echo "$token,check,check,system:masters" >"$work/tokens"
-  openssl genrsa -out "$work/accounts.key" 2048 2>/dev/null
+  [ -f "$work/accounts.key" ] || openssl genrsa -out "$work/accounts.key" 2048 2>/dev/null
   cat >"$KUBECONFIG" <<EOF
 apiVersion: v1
 kind: Config
@@ -47,12 +41,12 @@ users: [{name: check, user: {token: "$token"}}]
 contexts: [{name: check, context: {cluster: check, user: check}}]
 EOF
   cd "$work" || exit # etcd's sockets are files in this folder
-  start etcd --data-dir etcd --unsafe-no-fsync --listen-client-urls unix://etcd:1 --advertise-client-urls unix://etcd:1 \
+  [ $# -gt 0 ] || start etcd --data-dir etcd --unsafe-no-fsync --listen-client-urls unix://etcd:1 --advertise-client-urls unix://etcd:1 \
     --listen-peer-urls unix://etcd:2 --initial-advertise-peer-urls unix://etcd:2 --initial-cluster default=unix://etcd:2
-  start kube-apiserver --etcd-servers=unix://etcd:1 --bind-address=127.0.0.1 --advertise-address=127.0.0.1 --secure-port="$port" \
+  start kube-apiserver --etcd-servers="$store" --bind-address=127.0.0.1 --advertise-address=127.0.0.1 --secure-port="$port" \
     --endpoint-reconciler-type=none --cert-dir=certs --token-auth-file=tokens --authorization-mode=RBAC --anonymous-auth=false \
     --service-account-key-file=accounts.key --service-account-signing-key-file=accounts.key --service-account-issuer="https://127.0.0.1:$port" \
-    --service-cluster-ip-range=127.0.1.0/24 --disable-admission-plugins=ServiceAccount
+    --service-cluster-ip-range=127.0.1.0/24 --disable-admission-plugins=ServiceAccount "${@:2}"
   await kubectl get --raw /readyz
   export KUBERNETES_SERVICE_HOST=127.0.0.1 KUBERNETES_SERVICE_PORT=$port
 }
