@@ -4,6 +4,12 @@ const PAUSE_MILLIS = 200;
 
 /** Keeps the parents in the tree of a key namespace up to date. They need not be keys, so they come and go without events. */
 export class ImpliedParents {
+  /**
+   * @param {string} namespace
+   * @param {{ children: Map<string, string[]>, elements: Map<string, { version?: string }>, put: (element: object) => void,
+   *   remove: (path: string) => void, mark: (path: string, isFolder: boolean) => void, isFolder: (path: string) => boolean }} tree
+   * @param {() => void} changed
+   */
   constructor(namespace, tree, changed) {
     this.namespace = namespace;
     this.tree = tree;
@@ -12,6 +18,7 @@ export class ImpliedParents {
     this.isChecking = false;
   }
 
+  /** @param {string} path */
   added(path) {
     for (const above of ancestorsOf(path).slice(1)) {
       this.doubted.delete(above);
@@ -19,6 +26,7 @@ export class ImpliedParents {
     }
   }
 
+  /** @param {string} path */
   deleted(path) {
     if (this.tree.isFolder(path)) this.tree.put({ path, value: undefined, version: undefined });
     else this.tree.remove(path);
