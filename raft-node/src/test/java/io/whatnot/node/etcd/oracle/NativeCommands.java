@@ -21,15 +21,15 @@ import java.util.Objects;
 final class NativeCommands implements AutoCloseable {
     private final Dice dice;
     private final Operands operands;
-    private final Server etcd;
+    private final Pair pair;
     private final Revisions revisions;
     private final NamespaceManager manager;
     private final Namespace keys;
 
-    NativeCommands(Dice dice, Operands operands, Server etcd, Revisions revisions, String endpoints) {
+    NativeCommands(Dice dice, Operands operands, Pair pair, Revisions revisions, String endpoints) {
         this.dice = dice;
         this.operands = operands;
-        this.etcd = etcd;
+        this.pair = pair;
         this.revisions = revisions;
         manager = NamespaceManager.builder()
                 .requestTimeout(Server.PATIENCE)
@@ -53,6 +53,10 @@ final class NativeCommands implements AutoCloseable {
         } catch (WhatnotException e) {
             throw new Difference("a native command for " + path, "(not asked)", e);
         }
+        // A follower may lag behind a native write. After this linearizable read, its serializable reads and new
+        // watches may not.
+        pair.sendTogether(
+                List.of(Request.grpc(Method.RANGE, RangeRequest.newBuilder().setKey(key))));
     }
 
     private void put(ByteString key, String path, ByteString value) throws InterruptedException {
@@ -92,7 +96,7 @@ final class NativeCommands implements AutoCloseable {
 
     private Message ask(Method method, Message.Builder message) throws InterruptedException {
         Request request = Request.grpc(method, message);
-        Answer answer = Server.await(etcd.call(request));
+        Answer answer = Server.await(pair.etcd().call(request));
         if (answer instanceof Answer.Reply reply) {
             return reply.message();
         }

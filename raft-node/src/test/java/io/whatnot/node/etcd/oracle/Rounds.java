@@ -46,7 +46,7 @@ final class Rounds {
     /** From now on, Whatnot's revisions have gaps. */
     NativeCommands connectNatively(String endpoints) {
         revisions.allowGaps();
-        return new NativeCommands(dice, operands, pair.etcd(), revisions, endpoints);
+        return new NativeCommands(dice, operands, pair, revisions, endpoints);
     }
 
     void play(@Nullable NativeCommands natives) throws InterruptedException {
