@@ -89,6 +89,16 @@ final class KeyNamespaceTest {
     }
 
     @Test
+    void childrenThatAreNoKeysAreFoundByTheirWholeNames() throws Exception {
+        put(Key.of("/pods/a"), Value.NONE, 0);
+        put(Key.of("/pods-old/a"), Value.NONE, 0);
+
+        assertThat(etcd.children("/", "pods", 10, Consistency.LINEARIZABLE))
+                .isEqualTo(etcd.children("/"))
+                .hasSize(2);
+    }
+
+    @Test
     void aLargeTreeIsDeletedInSteps() throws Exception {
         for (int i = 0; i < 12; i++) {
             put(Key.of("/a/" + i % 3 + "/" + i), Value.NONE, 0);

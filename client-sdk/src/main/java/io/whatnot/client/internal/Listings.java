@@ -5,10 +5,12 @@ import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.session.Requests;
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.SubPath;
 import io.whatnot.core.model.Value;
 import java.util.ArrayList;
@@ -106,6 +108,9 @@ record Listings(Requests requests, String name) {
                     .element()
                     .map(Listings::withoutValue)
                     .ifPresent(found::add);
+            if (found.isEmpty() && hasChildren(after, consistency)) { // a parent of keys that is no key itself
+                found.add(new ElementView(after, Value.NONE, 0, Revision.NONE, Revision.NONE, Actor.CLUSTER, 0, 0));
+            }
         }
         while (true) { // long paths shorten a page
             Query query = new Query.List(name, parent, false, false, after, limit, 0);
@@ -121,6 +126,13 @@ record Listings(Requests requests, String name) {
                 return found;
             }
         }
+    }
+
+    private boolean hasChildren(AbsolutePath path, Consistency consistency) throws InterruptedException {
+        Query first = new Query.List(name, path, false, false, path, 1, 0);
+        return !Errors.await(requests.read(first, consistency, Result.Page.class))
+                .elements()
+                .isEmpty();
     }
 
     private static ElementView withoutValue(ElementView element) {
