@@ -4,6 +4,9 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.Put;
 import io.whatnot.client.internal.Simulated;
 import io.whatnot.client.simulation.Simulator.Outcome;
+import io.whatnot.core.model.KeyRecord;
+import io.whatnot.core.state.TtlBounds;
+import io.whatnot.core.state.keys.KeySpace;
 import io.whatnot.core.testing.etcd.FreezeLoad;
 import io.whatnot.core.testing.etcd.KeyWay;
 import io.whatnot.core.testing.etcd.KeyWorkload;
@@ -15,6 +18,7 @@ import io.whatnot.core.testing.simulation.Simulation;
 import io.whatnot.core.testing.simulation.Violations;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
@@ -25,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The world of etcd's clients: a {@link KeyWorkload} calls the {@link KeyService} of each node, while faults overlap and
- * the cluster sometimes loses its memory. At the end every call must succeed again, and no lease or watch may remain.
+ * the cluster sometimes loses its memory. At the end every call must succeed again, and every lease must expire.
  */
 final class EtcdSimulator {
     static final int FAULTS_OF_A_SEED = 40;
@@ -194,9 +198,9 @@ final class EtcdSimulator {
         if (kind == Kind.LOSE_DISKS) {
             restart(cluster, survivor);
             if (dice.nextBoolean()) {
-                cluster.log().isolate(survivor, 10_000 * MILLI);
+                missLongLease(survivor);
             }
-            pass(dice.nextInt(5_000));
+            pass(dice.nextInt(500));
             cluster = cluster.afterForcedQuorum(survivor);
         } else {
             cluster = cluster.afterLossOfMemory();
@@ -213,6 +217,28 @@ final class EtcdSimulator {
                                 - cluster.witness().state().timeMillis()
                         < 2_000,
                 RECOVERY_MILLIS_MAX);
+    }
+
+    /** With luck, the node is cut off while it knows only short ttls, and then a long lease gets the lock. */
+    private void missLongLease(String node) {
+        await(() -> cluster.witness().state().longestTtlMillis() <= TtlBounds.USUAL_MILLIS, 8_000);
+        pass(400);
+        cluster.log().isolate(node, 20_000 * MILLI);
+        await(this::hasLongLeaseTheLock, 15_000);
+    }
+
+    private boolean hasLongLeaseTheLock() {
+        KeySpace space = cluster.witness().state().keys().space(KeyWay.NAMESPACE);
+        if (space == null) {
+            return false;
+        }
+        List<KeyRecord> contenders = new ArrayList<>();
+        space.records(KeyWorkload.LOCK).forEachRemaining(contenders::add);
+        return contenders.stream()
+                .min(Comparator.comparingLong(KeyRecord::createRevision))
+                .map(oldest -> space.lease(oldest.lease()))
+                .filter(lease -> lease.ttlSeconds() * 1_000 > TtlBounds.USUAL_MILLIS)
+                .isPresent();
     }
 
     private Verdict conclude() {

@@ -1,5 +1,6 @@
 package io.whatnot.core.testing.etcd;
 
+import io.whatnot.core.model.Key;
 import io.whatnot.core.model.KeyRange;
 import io.whatnot.core.time.Scheduler;
 import java.time.Duration;
@@ -14,6 +15,9 @@ import java.util.function.BiConsumer;
 public final class KeyWorkload {
     /** Longer than the longest ttl, a recovery, and the patience of a call. */
     public static final Duration SETTLING = Duration.ofSeconds(60);
+
+    /** The keys of the contenders for the lock. The oldest holds it. */
+    public static final KeyRange LOCK = KeyRange.withPrefix(Key.of("/lock/"));
 
     private final Stage stage;
     private final SplittableRandom chance;

@@ -4,7 +4,6 @@ import io.whatnot.core.model.Key;
 import io.whatnot.core.model.KeyCommand;
 import io.whatnot.core.model.KeyComparison;
 import io.whatnot.core.model.KeyOperation;
-import io.whatnot.core.model.KeyRange;
 import io.whatnot.core.model.KeyResult;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -15,13 +14,11 @@ import org.jspecify.annotations.Nullable;
  * revokes the lease, or goes silent and counts on the lock for the rest of the ttl, like a client that is cut off.
  */
 final class LockLoad {
-    static final KeyRange RANGE = KeyRange.withPrefix(Key.of("/lock/"));
-
     /** The longest is above what every recovery lasts, and below what a recovery waits for at most. */
     private static final List<Long> TTLS_SECONDS = List.of(2L, 2L, 3L, 5L, 25L);
 
     private static final KeyOperation.Get OLDEST = new KeyOperation.Get(
-            RANGE,
+            KeyWorkload.LOCK,
             0,
             1,
             new KeyOperation.Order(KeyOperation.Order.Field.CREATE_REVISION, false),
@@ -92,10 +89,10 @@ final class LockLoad {
             later(1_000, this::keepAlive);
             client.send(new KeyCommand.KeepAlive(KeyWay.NAMESPACE, "", lease), call -> {
                 if (call.answer() instanceof KeyResult.Alive alive) {
-                    promisedUntilNanos = Math.max(promisedUntilNanos, KeyLeaseChecker.promisedUntil(call, alive));
-                    if (alive.ttlSeconds() == 0) {
-                        // The lock must be safe even if this answer had never come.
-                        end(Long.MAX_VALUE);
+                    if (alive.ttlSeconds() > 0) {
+                        promisedUntilNanos = Math.max(promisedUntilNanos, KeyLeaseChecker.promisedUntil(call, alive));
+                    } else {
+                        end(Long.MAX_VALUE); // the lock must be safe even if this answer had never come
                     }
                 }
             });
@@ -122,10 +119,15 @@ final class LockLoad {
             if (oldest instanceof KeyResult.Found found
                     && found.records().stream().anyMatch(record -> record.key().equals(key))) {
                 heldSinceNanos = stage.now();
-                later(1_500, this::leave);
+                later(1_500, this::work);
             } else {
                 later(400, () -> client.read(OLDEST, Call.Kind.LINEARIZABLE, call -> look(call.answer())));
             }
+        }
+
+        /** The work needs the cluster, so a holder keeps the lock through an outage. */
+        private void work() {
+            client.read(OLDEST, Call.Kind.LINEARIZABLE, call -> later(300, call.hasRun() ? this::leave : this::work));
         }
 
         private void leave() {
