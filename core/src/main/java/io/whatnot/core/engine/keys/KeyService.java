@@ -3,8 +3,6 @@ package io.whatnot.core.engine.keys;
 import io.whatnot.core.engine.Answer;
 import io.whatnot.core.engine.HeapBudget;
 import io.whatnot.core.engine.ingress.DirectCalls;
-import io.whatnot.core.model.ErrorCode;
-import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.KeyCommand;
 import io.whatnot.core.model.KeyQuery;
 import io.whatnot.core.model.Request;
@@ -34,9 +32,6 @@ public final class KeyService {
 
     /** The longest time that a call takes. */
     public static final long CALL_MILLIS_MAX = 7_000;
-
-    private static final long AGAIN_MILLIS_MIN = 10;
-    private static final long AGAIN_MILLIS_MAX = 200;
 
     /** What the service needs to know of its node. */
     public interface Node {
@@ -69,10 +64,10 @@ public final class KeyService {
     private final Node node;
     private final DirectCalls calls;
     private final Scheduler scheduler;
-    private final CallDeadlines deadlines;
     private final LongReads longReads;
     private final NamespaceKeeper keeper;
     private final ToldRevision told = new ToldRevision();
+    private final KeyCall.Shared shared;
     private final KeyWatchHub hub;
     private volatile Clock clock;
 
@@ -86,9 +81,9 @@ public final class KeyService {
         this.node = node;
         this.calls = calls;
         this.scheduler = scheduler;
-        this.deadlines = new CallDeadlines(scheduler, CALL_MILLIS_MAX);
         this.longReads = new LongReads(scheduler);
-        this.keeper = new NamespaceKeeper(namespace, node::state, calls, scheduler);
+        this.keeper = new NamespaceKeeper(namespace, node, calls, scheduler);
+        this.shared = new KeyCall.Shared(node, keeper, told, new CallDeadlines(scheduler, CALL_MILLIS_MAX), scheduler);
         this.hub = new KeyWatchHub(
                 namespace,
                 node::state,
@@ -108,7 +103,7 @@ public final class KeyService {
     /** Sends a command through the log. Its user must be the caller's. */
     public void write(KeyCaller caller, KeyCommand command, Consumer<Result> answer) {
         Request request = request(command);
-        new Call(caller, answer) {
+        new KeyCall(shared, caller, answer) {
             @Override
             void send() {
                 calls.submit(request, caller.peer(), caller.connection(), this);
@@ -189,14 +184,7 @@ public final class KeyService {
 
     private @Nullable Refused obstacleToWatches() {
         Refused ofNode = node.obstacle();
-        return ofNode != null || node.state().keys().space(namespace) != null ? ofNode : obstacleToNamespace();
-    }
-
-    /** Why the namespace can't be created; null if waiting for a moment may help. */
-    private @Nullable Refused obstacleToNamespace() {
-        State state = node.state();
-        boolean isTooOld = state.level() < FeatureLevel.TWELFTH && state.isFounded() && node.hasCaughtUp();
-        return isTooOld ? levelTooLow(state) : keeper.obstacle();
+        return ofNode != null || node.state().keys().space(namespace) != null ? ofNode : keeper.obstacle();
     }
 
     static Request request(KeyCommand command) {
@@ -209,137 +197,7 @@ public final class KeyService {
         return latest.timeMillis + TimeUnit.NANOSECONDS.toMillis(scheduler.nanoTime() - latest.atNanos);
     }
 
-    /** A call, from its arrival over any number of attempts without effect to its answer. */
-    private abstract class Call extends CallDeadlines.Call implements Answer.Sink {
-        private final KeyCaller caller;
-        private final Consumer<Result> answer;
-        private long againMillis = AGAIN_MILLIS_MIN;
-        /** Why the call waits for its next attempt; null while an attempt is under way. */
-        private @Nullable Refused waitsBecause;
-
-        Call(KeyCaller caller, Consumer<Result> answer) {
-            this.caller = caller;
-            this.answer = answer;
-        }
-
-        abstract void send();
-
-        /** An attempt was answered, or the call's time is over. */
-        void attemptEnded() {}
-
-        final void begin() {
-            deadlines.begin(this);
-            if (lacksLeader()) {
-                end(noLeader());
-            } else {
-                send();
-            }
-        }
-
-        private boolean lacksLeader() {
-            return caller.needsLeader() && node.leader().isEmpty();
-        }
-
-        @Override
-        public final boolean isWanted() {
-            return isOpen();
-        }
-
-        @Override
-        public final void answer(Answer answered) {
-            try {
-                answered(answered);
-            } finally {
-                attemptEnded();
-            }
-        }
-
-        private void answered(Answer answered) {
-            if (answered.result() instanceof Refused refused) {
-                refused(refused, answered.notProposed());
-                return;
-            }
-            if (answered.result() instanceof Result.Keyed keyed) {
-                told.note(keyed.revision());
-            }
-            end(answered.result());
-        }
-
-        private void refused(Refused refused, boolean hadNoEffect) {
-            switch (refused.code()) {
-                case UNAVAILABLE, RATE_LIMITED -> {
-                    if (!hadNoEffect) {
-                        end(new Refused(ErrorCode.TIMEOUT, refused.message()));
-                    } else if (lacksLeader()) {
-                        end(noLeader());
-                    } else {
-                        sendLater(node.leader().isEmpty() ? noLeader() : refused);
-                    }
-                }
-                case NO_SUCH_NAMESPACE -> awaitNamespace();
-                case UNSUPPORTED -> {
-                    if (hadNoEffect) { // refused for the feature level, which a new cluster sets only after its
-                        // election
-                        awaitNamespace();
-                    } else {
-                        end(refused);
-                    }
-                }
-                default -> end(refused);
-            }
-        }
-
-        private void awaitNamespace() {
-            State state = node.state();
-            Refused obstacle = obstacleToNamespace();
-            if (obstacle != null) {
-                end(obstacle);
-            } else if (state.level() >= FeatureLevel.TWELFTH) {
-                sendLater(new Refused(
-                        ErrorCode.UNAVAILABLE, "the namespace " + namespace + " is being created; try again"));
-            } else {
-                sendLater(levelTooLow(state));
-            }
-        }
-
-        private synchronized void sendLater(Refused why) {
-            waitsBecause = why;
-            scheduler.schedule(againMillis, () -> {
-                if (mayTryAgain()) {
-                    send();
-                }
-            });
-            againMillis = Math.min(2 * againMillis, AGAIN_MILLIS_MAX);
-        }
-
-        /** Shares a lock with {@link #timedOut}: a write must not be sent after its client was told that it had no effect. */
-        private synchronized boolean mayTryAgain() {
-            if (!isOpen()) {
-                return false;
-            }
-            waitsBecause = null;
-            return true;
-        }
-
-        @Override
-        final void timedOut() {
-            attemptEnded();
-            Refused why;
-            synchronized (this) {
-                why = waitsBecause;
-            }
-            answer.accept(
-                    why != null ? why : new Refused(ErrorCode.TIMEOUT, "no answer within " + CALL_MILLIS_MAX + " ms"));
-        }
-
-        private void end(Result result) {
-            if (deadlines.end(this)) {
-                answer.accept(result);
-            }
-        }
-    }
-
-    private final class ReadCall extends Call implements LongReads.Read {
+    private final class ReadCall extends KeyCall implements LongReads.Read {
         private final KeyCaller reader;
         private final KeyQuery query;
         private final boolean linearizable;
@@ -347,7 +205,7 @@ public final class KeyService {
         private final boolean isLong;
 
         ReadCall(KeyCaller caller, KeyQuery query, boolean linearizable, Consumer<Result> answer) {
-            super(caller, answer);
+            super(shared, caller, answer);
             this.reader = caller;
             this.query = query;
             this.linearizable = linearizable;
@@ -380,16 +238,5 @@ public final class KeyService {
                 longReads.ended(this);
             }
         }
-    }
-
-    private static Refused noLeader() {
-        return new Refused(ErrorCode.UNAVAILABLE, NO_LEADER);
-    }
-
-    private static Refused levelTooLow(State state) {
-        return new Refused(
-                ErrorCode.UNSUPPORTED,
-                "keys need feature level " + FeatureLevel.TWELFTH + ", and the cluster is at " + state.level()
-                        + ": upgrade all nodes, then run \"whatnot admin level " + FeatureLevel.TWELFTH + "\"");
     }
 }

@@ -3,13 +3,13 @@ package io.whatnot.core.engine.keys;
 import io.whatnot.core.engine.Answer;
 import io.whatnot.core.engine.ingress.DirectCalls;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.KeyCommand;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.state.State;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.Peer;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the key namespace when the node starts, and again after it was dropped or lost. */
@@ -18,16 +18,18 @@ final class NamespaceKeeper {
     private static final long LATER_MILLIS = 1_000;
 
     private final String namespace;
-    private final Supplier<State> state;
+    private final KeyService.Node node;
     private final DirectCalls calls;
     private final Scheduler scheduler;
     private final AtomicBoolean isCreating = new AtomicBoolean();
-    private volatile @Nullable Refused obstacle;
+    /** The limit that has refused the last attempt; null if none has. */
+    private volatile @Nullable Refused limit;
+
     private volatile boolean closed;
 
-    NamespaceKeeper(String namespace, Supplier<State> state, DirectCalls calls, Scheduler scheduler) {
+    NamespaceKeeper(String namespace, KeyService.Node node, DirectCalls calls, Scheduler scheduler) {
         this.namespace = namespace;
-        this.state = state;
+        this.node = node;
         this.calls = calls;
         this.scheduler = scheduler;
     }
@@ -52,15 +54,28 @@ final class NamespaceKeeper {
      * that write came first, it would be an element, and the namespace could never hold keys again.
      */
     void leaderIsKnown() {
-        if (!closed && state.get().keys().space(namespace) == null) {
+        if (!closed && node.state().keys().space(namespace) == null) {
             submit(answer -> {});
         }
     }
 
-    /** The limit that keeps the namespace from being created; null if there is none. */
+    /** Why the namespace can't be created; null if waiting for a moment may help. */
     @Nullable
     Refused obstacle() {
-        return obstacle;
+        State state = node.state();
+        return state.level() < FeatureLevel.TWELFTH && state.isFounded() && node.hasCaughtUp() ? whyMissing() : limit;
+    }
+
+    /** The refusal for a call that has waited for the namespace in vain. */
+    Refused whyMissing() {
+        int level = node.state().level();
+        if (level >= FeatureLevel.TWELFTH) {
+            return new Refused(ErrorCode.UNAVAILABLE, "the namespace " + namespace + " is being created; try again");
+        }
+        return new Refused(
+                ErrorCode.UNSUPPORTED,
+                "keys need feature level " + FeatureLevel.TWELFTH + ", and the cluster is at " + level
+                        + ": upgrade all nodes, then run \"whatnot admin level " + FeatureLevel.TWELFTH + "\"");
     }
 
     void close() {
@@ -81,21 +96,21 @@ final class NamespaceKeeper {
         if (answer.result() instanceof Refused refused) {
             boolean isForNow = refused.code() == ErrorCode.UNAVAILABLE || refused.code() == ErrorCode.RATE_LIMITED;
             boolean lacksLevel = refused.code() == ErrorCode.UNSUPPORTED && answer.notProposed();
-            obstacle = refused.code() == ErrorCode.RESOURCE_EXHAUSTED ? refused : null;
+            limit = refused.code() == ErrorCode.RESOURCE_EXHAUSTED ? refused : null;
             // If the name is taken, there is no use in asking again until that namespace is dropped.
-            if (isForNow || answer.notProposed() || !state.get().elements().hasNamespace(namespace)) {
-                boolean isSoon = isForNow || (lacksLevel && !state.get().isFounded());
+            if (isForNow || answer.notProposed() || !node.state().elements().hasNamespace(namespace)) {
+                boolean isSoon = isForNow || (lacksLevel && !node.state().isFounded());
                 scheduler.schedule(isSoon ? SOON_MILLIS : LATER_MILLIS, this::create);
                 return;
             }
         } else {
-            obstacle = null;
+            limit = null;
         }
         scheduler.schedule(
                 SOON_MILLIS,
                 () -> { // a follower gets the answer before it has applied the entry
                     isCreating.set(false);
-                    applied(state.get());
+                    applied(node.state());
                 });
     }
 }
