@@ -25,9 +25,10 @@ import tools.jackson.core.io.JsonStringEncoder;
 final class Calls {
     static final int ANSWER_BYTES_MAX = 16 << 20;
 
+    private static final int HTTP_TOO_MANY_REQUESTS = 429;
     private static final long PAUSE_MILLIS = 200;
     private static final int CONNECT_MILLIS_MAX = 5_000;
-    private static final int QUOTED_CHARACTERS_MAX = 500;
+    private static final int QUOTED_CHARACTERS_MAX = 400;
 
     private final Side side;
     private final Duration timeout;
@@ -187,7 +188,9 @@ final class Calls {
     private Answer answerIn(Response response) throws IOException {
         if (response.status != HttpURLConnection.HTTP_OK) {
             String error = errorIn(response);
-            throw new Refusal(name() + " answered \"" + error + "\"" + Advice.onRefusal(side, response.status, error));
+            throw new Refusal(
+                    name() + " answered \"" + error + "\"" + Advice.onRefusal(side, response.status, error),
+                    response.status == HTTP_TOO_MANY_REQUESTS);
         }
         return Answer.parse(response.body)
                 .orElseThrow(() -> new IOException(

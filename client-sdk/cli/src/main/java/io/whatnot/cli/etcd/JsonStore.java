@@ -58,6 +58,11 @@ final class JsonStore implements Target {
                             + "}");
         } catch (Calls.TooLarge e) {
             return Optional.empty();
+        } catch (Refusal refusal) {
+            if (refusal.isOverLimit && limit > 1) {
+                return Optional.empty(); // a node's heap limits its answers
+            }
+            throw refusal;
         }
         List<Entry> entries = new ArrayList<>();
         for (Answer kv : answer.at("kvs").items()) {

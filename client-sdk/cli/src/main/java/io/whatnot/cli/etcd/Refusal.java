@@ -12,8 +12,16 @@ final class Refusal extends IOException {
 
     private static final long serialVersionUID = 1;
 
+    /** Whether the request exceeds a limit of the store: gRPC's RESOURCE_EXHAUSTED. */
+    final boolean isOverLimit;
+
     Refusal(String message) {
+        this(message, false);
+    }
+
+    Refusal(String message, boolean isOverLimit) {
         super(message);
+        this.isOverLimit = isOverLimit;
     }
 
     boolean says(String text) {
