@@ -6,13 +6,21 @@ import com.google.protobuf.util.JsonFormat;
 import java.util.regex.Pattern;
 
 /** One of the ways in which a client may write a request as JSON. */
-record JsonStyle(String path, boolean camelCase, boolean enumsAsNumbers, boolean bareNumbers, boolean unknownField) {
+record JsonStyle(
+        String path,
+        boolean camelCase,
+        boolean enumsAsNumbers,
+        boolean bareNumbers,
+        boolean unknownField,
+        boolean omitsEmptyBody) {
     private static final Pattern QUOTED_NUMBER =
             Pattern.compile("(?i)(\"[a-z_]*(?:revision|rev|version|lease|limit|id|ttl)\":)\"(-?[0-9]+)\"");
 
     static JsonStyle draw(Dice dice, Method method) {
         String path = (dice.oneIn(8) ? "/v3beta/" : "/v3/") + dice.pick(method.routes());
-        return new JsonStyle(path, dice.oneIn(3), dice.oneIn(3), dice.oneIn(3), dice.oneIn(10));
+        // A missing body is an empty message, but for a stream it is no message.
+        return new JsonStyle(
+                path, dice.oneIn(3), dice.oneIn(3), dice.oneIn(3), dice.oneIn(10), !method.streams() && dice.oneIn(4));
     }
 
     String write(Message message) {
@@ -26,7 +34,7 @@ record JsonStyle(String path, boolean camelCase, boolean enumsAsNumbers, boolean
             throw new IllegalArgumentException(e);
         }
         if (text.equals("{}")) {
-            return unknownField ? "" : text; // a missing body is an empty message
+            return omitsEmptyBody ? "" : text;
         }
         text = bareNumbers ? QUOTED_NUMBER.matcher(text).replaceAll("$1$2") : text;
         return unknownField ? "{\"unknown\":[1,{\"a\":null}]," + text.substring(1) : text;
