@@ -126,6 +126,10 @@ final class FaultyCluster implements AutoCloseable {
         return network.nodes();
     }
 
+    boolean servesEtcd() {
+        return servesEtcd;
+    }
+
     FaultyNetwork network() {
         return network;
     }

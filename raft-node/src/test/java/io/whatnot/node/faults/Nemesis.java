@@ -27,6 +27,9 @@ final class Nemesis {
     /** Where a majority was down they have to start first, all at once; after a loss the longest ttl, rounded up to 16 s, has to pass, too. */
     private static final Duration WRITABLE_AFTER_A_START = Duration.ofSeconds(52);
 
+    /** The longest lease of etcd's clients doubles a recovery. */
+    private static final Duration FOR_KEY_LEASES = Duration.ofSeconds(16);
+
     /** One in so many faults comes while the network is slow. */
     private static final int SLOW_ONE_IN = 5;
 
@@ -148,7 +151,8 @@ final class Nemesis {
         boolean wasDown = cluster.aMajorityWasDown();
         disturbance = "";
         long healed = System.nanoTime();
-        boolean writable = write(wasDown ? WRITABLE_AFTER_A_START : WRITABLE);
+        Duration longer = mayForget && cluster.servesEtcd() ? FOR_KEY_LEASES : Duration.ZERO;
+        boolean writable = write(wasDown ? WRITABLE_AFTER_A_START.plus(longer) : WRITABLE);
         long writableMillis = millisSince(healed);
         if (!wasDown) {
             writableMillisMax = Math.max(writableMillisMax, writableMillis);
