@@ -44,7 +44,7 @@ final class NamespaceKeeper {
     /** A lock may have created a dropped namespace again, as an empty one for elements. */
     void applied(State now) {
         if (now.keys().space(namespace) == null
-                && (obstacle == null || !now.elements().hasNamespace(namespace))) {
+                && (limit == null || !now.elements().hasNamespace(namespace))) {
             start();
         }
     }
