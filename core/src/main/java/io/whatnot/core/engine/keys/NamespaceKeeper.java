@@ -25,6 +25,9 @@ final class NamespaceKeeper {
     /** The limit that has refused the last attempt; null if none has. */
     private volatile @Nullable Refused limit;
 
+    /** Whether the last attempt found a namespace of this name with elements. */
+    private volatile boolean isTaken;
+
     private volatile boolean closed;
 
     NamespaceKeeper(String namespace, KeyService.Node node, DirectCalls calls, Scheduler scheduler) {
@@ -43,8 +46,7 @@ final class NamespaceKeeper {
 
     /** A lock may have created a dropped namespace again, as an empty one for elements. */
     void applied(State now) {
-        if (now.keys().space(namespace) == null
-                && (limit == null || !now.elements().hasNamespace(namespace))) {
+        if (now.keys().space(namespace) == null && (!isTaken || !now.elements().hasNamespace(namespace))) {
             start();
         }
     }
@@ -93,24 +95,18 @@ final class NamespaceKeeper {
     }
 
     private void answered(Answer answer) {
-        if (answer.result() instanceof Refused refused) {
-            boolean isForNow = refused.code() == ErrorCode.UNAVAILABLE || refused.code() == ErrorCode.RATE_LIMITED;
-            boolean lacksLevel = refused.code() == ErrorCode.UNSUPPORTED && answer.notProposed();
-            limit = refused.code() == ErrorCode.RESOURCE_EXHAUSTED ? refused : null;
-            // If the name is taken, there is no use in asking again until that namespace is dropped.
-            if (isForNow || answer.notProposed() || !node.state().elements().hasNamespace(namespace)) {
-                boolean isSoon = isForNow || (lacksLevel && !node.state().isFounded());
-                scheduler.schedule(isSoon ? SOON_MILLIS : LATER_MILLIS, this::create);
-                return;
-            }
+        Refused refused = answer.result() instanceof Refused why ? why : null;
+        ErrorCode code = refused == null ? null : refused.code();
+        limit = code == ErrorCode.RESOURCE_EXHAUSTED ? refused : null;
+        isTaken = code == ErrorCode.UNSUPPORTED && !answer.notProposed();
+        if (refused == null || isTaken) {
+            // A follower gets the answer before it has applied the entry.
+            scheduler.schedule(SOON_MILLIS, () -> {
+                isCreating.set(false);
+                applied(node.state());
+            });
         } else {
-            limit = null;
+            scheduler.schedule(obstacle() == null ? SOON_MILLIS : LATER_MILLIS, this::create);
         }
-        scheduler.schedule(
-                SOON_MILLIS,
-                () -> { // a follower gets the answer before it has applied the entry
-                    isCreating.set(false);
-                    applied(node.state());
-                });
     }
 }

@@ -8,6 +8,8 @@ import io.whatnot.core.engine.FakeStream;
 import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.engine.ScriptedLog;
 import io.whatnot.core.engine.VirtualScheduler;
+import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Key;
@@ -16,7 +18,10 @@ import io.whatnot.core.model.KeyOperation;
 import io.whatnot.core.model.KeyQuery;
 import io.whatnot.core.model.KeyRange;
 import io.whatnot.core.model.KeyResult;
+import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Secret;
+import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.protocol.EntryCodec;
 import io.whatnot.core.protocol.RequestCodec;
@@ -127,10 +132,7 @@ final class KeyServiceTest {
         assertThat(answers).isEmpty();
 
         fresh.apply(EntryCodec.encode(1, List.of(), FeatureLevel.NEWEST));
-        for (int i = 0; i < 50; i++) {
-            clock.pass(10);
-            fresh.commitAll();
-        }
+        pass(fresh, 500);
 
         assertThat(answers).containsExactly(new Result.Keyed(2, new KeyResult.Stored(2, null)));
     }
@@ -148,6 +150,25 @@ final class KeyServiceTest {
                 .hasSize(2)
                 .allSatisfy(answer -> assertThat(((Result.Refused) answer).message())
                         .contains("the cluster is at 11", "whatnot admin level 12"));
+    }
+
+    @Test
+    void aNameThatElementsHaveTakenIsReportedAndCostsNoFurtherEntries() {
+        ScriptedLog taken = new ScriptedLog();
+        KeyService service = serve(taken);
+        Request open = new Request(0, 0, 0, List.of(), "", new SessionCommand.Open(new Secret(0, 1), 60_000, ""));
+        Request register =
+                new Request(1, 1, 1, List.of(), "", new ElementCommand.Register("etcd", AbsolutePath.parse("/a"), 0));
+        taken.apply(EntryCodec.encode(
+                1, List.of(RequestCodec.encode(open), RequestCodec.encode(register)), FeatureLevel.NEWEST));
+        pass(taken, 1_000);
+        int entries = taken.all.size();
+        pass(taken, 3_000);
+        assertThat(taken.all).hasSize(entries);
+
+        service.read(PATIENT, ALL, false, answers::add);
+
+        assertThat(refusal().message()).contains("has elements", "etcd.namespace");
     }
 
     @Test
@@ -346,9 +367,13 @@ final class KeyServiceTest {
 
     /** Lets time pass, and commits all that is appended meanwhile. */
     private void pass(long millis) {
+        pass(log, millis);
+    }
+
+    private void pass(ScriptedLog committing, long millis) {
         for (long passed = 0; passed < millis; passed += 10) {
             clock.pass(10);
-            log.commitAll();
+            committing.commitAll();
         }
     }
 
