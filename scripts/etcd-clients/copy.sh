@@ -31,6 +31,7 @@ new put /extra x
 is_refused 'already has keys, such as /extra' copy --from "$from" --to "$endpoints"
 
 echo 'a prefix'
+[[ $(copy --from "$from" --to "$endpoints" --prefix /typo/ --keep-revision 2>&1) == *'no keys that start with'* ]] || die "An empty copy gave no warning."
 same "$(copy --from "$from" --to "$endpoints" --prefix /many/2/ --output json | jq .keys)" 128
 same "$(new get --prefix '' -w json | jq .count)" 129
 [ "$(new get /many/2/0 -w fields | awk '/"ModRevision"/ { print $3 }')" -gt "$revision" ] || die "The revision was not raised."

@@ -123,7 +123,9 @@ final class KeyNamespaceTest {
         put(WITHOUT_PATH.next(), Value.NONE, 7);
         Path file = folder.resolve("backup");
         try (OutputStream out = Files.newOutputStream(file)) {
-            assertThat(whatnot.admin().backup(out)).containsEntry("elements", 4L);
+            assertThat(whatnot.admin().backup(out))
+                    .containsEntry("elements", 4L)
+                    .containsEntry("keys left out for their lease", 2L);
         }
 
         try (SharedEngine fresh = new SharedEngine()) {

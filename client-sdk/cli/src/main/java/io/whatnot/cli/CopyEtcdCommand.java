@@ -174,6 +174,10 @@ final class CopyEtcdCommand extends ConnectedCommand {
                 out().println("left out, because their lease has ended meanwhile: keys " + copied.expired());
             }
         }
+        if (copied.keys() == 0 && copied.expired() == 0) {
+            err().println("warning: the source has no keys"
+                    + (prefix.isEmpty() ? "; check --from" : " that start with \"" + prefix + "\"; check --prefix"));
+        }
         copied.sourceChange()
                 .ifPresent(change -> err().println("The source has changed since revision " + copied.revision() + ": "
                         + change + ". Stop its clients, and run the command again with --replace"));

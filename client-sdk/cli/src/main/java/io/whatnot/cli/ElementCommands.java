@@ -12,8 +12,10 @@ import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
@@ -104,7 +106,13 @@ final class ElementCommands {
                 out.println("type        " + element.value().contentType());
                 out.println("bytes       " + element.value().size());
             }
-            out.println(element.value().text());
+            String text = element.value().text();
+            out.println(text);
+            if (!Arrays.equals(
+                    text.getBytes(StandardCharsets.UTF_8), element.value().bytes())) {
+                err().println(
+                                "warning: the value is not UTF-8, so some bytes are replaced; --output json has them all");
+            }
             return 0;
         }
     }

@@ -145,6 +145,14 @@ final class CommandsTest {
     }
 
     @Test
+    void getWarnsOfAValueThatItCannotShowAsText() throws IOException {
+        Path file = Files.write(folder.resolve("binary"), new byte[] {-1, 0, 1});
+        run("put", "--file", file.toString(), "/binary");
+
+        assertThat(run("get", "/binary").err).contains("not UTF-8", "--output json");
+    }
+
+    @Test
     void anElementWithATtlSaysSoAndGoes() {
         assertThat(run("put", "--ttl", "0.3", "/brief", "x").code).isEqualTo(DONE);
         assertThat(run("put", "--ttl", "60", "/longer", "x").code).isEqualTo(DONE);

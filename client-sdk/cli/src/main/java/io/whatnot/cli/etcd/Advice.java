@@ -25,7 +25,8 @@ final class Advice {
         } else if (failure instanceof ConnectException || failure instanceof UnknownHostException) {
             advice = "Check " + role.urlOption + (role == Role.TARGET ? ", and that the nodes have listen.etcd" : "");
         } else {
-            advice = "Check whether its URL needs http or https, and check " + role.tlsOptions;
+            advice = "Check whether its URL needs http or https, and check " + role.tlsOptions
+                    + (role == Role.TARGET ? ". The port must be that of listen.etcd" : "");
         }
         return "does not answer: " + problem + ". " + advice;
     }

@@ -29,6 +29,8 @@ final class Calls {
     private static final long PAUSE_MILLIS = 200;
     private static final int CONNECT_MILLIS_MAX = 5_000;
     private static final int QUOTED_CHARACTERS_MAX = 400;
+    /** A server at a wrong port may list all its routes. */
+    private static final int NOT_FOUND_CHARACTERS_MAX = 60;
 
     private final Side side;
     private final Duration timeout;
@@ -202,6 +204,8 @@ final class Calls {
                 Answer.parse(response.body).map(error -> error.at("message").text());
         String text = message.filter(said -> !said.isEmpty())
                 .orElseGet(() -> ("HTTP " + response.status + " " + new String(response.body, UTF_8)).strip());
-        return text.length() > QUOTED_CHARACTERS_MAX ? text.substring(0, QUOTED_CHARACTERS_MAX) + "..." : text;
+        int most =
+                response.status == HttpURLConnection.HTTP_NOT_FOUND ? NOT_FOUND_CHARACTERS_MAX : QUOTED_CHARACTERS_MAX;
+        return text.length() > most ? text.substring(0, most) + "..." : text;
     }
 }

@@ -129,7 +129,11 @@ public final class Backup {
                     .with("idleAfter", policy.idleAfterMillis())
                     .with("retainValues", policy.retainValues()));
         }
-        BackupLine.count("path", new Export(source, name, namespace).writeTo(out), counts);
+        Export export = new Export(source, name, namespace);
+        BackupLine.count("path", export.writeTo(out), counts);
+        if (export.leasedKeys() > 0) {
+            counts.merge("keys left out for their lease", export.leasedKeys(), Long::sum);
+        }
     }
 
     private void write(BackupLine line) throws IOException {

@@ -29,6 +29,7 @@ public final class Export {
     private final String namespace;
     private final boolean exists;
     private final boolean holdsKeys;
+    private long leasedKeys;
 
     /** @param listed the namespace as the cluster lists it; null if it does not */
     Export(Source source, String namespace, Result.@Nullable NamespaceView listed) {
@@ -83,6 +84,11 @@ public final class Export {
         }
     }
 
+    /** How many keys {@link #writeTo} has left out because they have a lease. */
+    long leasedKeys() {
+        return leasedKeys;
+    }
+
     private Result.Page page(AbsolutePath after, long view) throws InterruptedException {
         return source.read(
                 new Query.List(namespace, AbsolutePath.ROOT, true, true, after, Query.PAGE_MAX, view),
@@ -97,7 +103,11 @@ public final class Export {
             page = (KeyResult.Found) source.read(new Query.KeysWithoutPath(namespace, after), Result.Keyed.class)
                     .result();
             for (KeyRecord record : page.records()) {
-                count += record.lease() == 0 ? write(ElementJson.ofKey(record.key(), record.value()), lines) : 0;
+                if (record.lease() == 0) {
+                    count += write(ElementJson.ofKey(record.key(), record.value()), lines);
+                } else {
+                    leasedKeys++;
+                }
                 after = record.key();
             }
         } while (page.more());
@@ -106,7 +116,11 @@ public final class Export {
 
     /** A key with a lease is left out like an ephemeral element: nothing would ever delete its copy. */
     private int write(ElementView element, Writer lines) throws IOException {
-        if (element.ephemeralSession() != 0 || (holdsKeys && element.ttlMillis() != 0)) {
+        if (holdsKeys && element.ttlMillis() != 0) {
+            leasedKeys++;
+            return 0;
+        }
+        if (element.ephemeralSession() != 0) {
             return 0;
         }
         return write(new ElementJson(element.path(), element.value(), element.ttlMillis(), null), lines);

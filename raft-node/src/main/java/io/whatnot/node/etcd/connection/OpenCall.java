@@ -118,7 +118,9 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
 
     /** The written replies may have left. */
     public void drained() {
-        replies.drained();
+        if (replies.drained() && stream != null) {
+            stream.repliesLeft();
+        }
         offerRoom();
         connection.offerRoom();
     }
@@ -272,6 +274,10 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
         if (phase == Phase.ABANDONED && item.isLast()) {
             endAbandoned();
         }
+    }
+
+    boolean hasUnreadReplies() {
+        return replies.hasUnread();
     }
 
     void offerRoom() {

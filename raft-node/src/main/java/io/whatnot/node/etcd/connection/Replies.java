@@ -90,6 +90,10 @@ final class Replies {
         return unreadBytes.get() < ROOM_BYTES && connection.hasRoom();
     }
 
+    boolean hasUnread() {
+        return unreadBytes.get() > 0;
+    }
+
     void add(Item item) {
         ByteString reply = item.reply;
         if (isClosed) {
@@ -158,11 +162,13 @@ final class Replies {
         }
     }
 
-    /** Gives back the memory of the written replies if they have left. */
-    void drained() {
-        if (writtenBytes > 0 && transport.isDrained()) {
+    /** Gives back the memory of the written replies if they have left, and returns whether any have. */
+    boolean drained() {
+        boolean haveLeft = writtenBytes > 0 && transport.isDrained();
+        if (haveLeft) {
             releaseWritten();
         }
+        return haveLeft;
     }
 
     /** The transport holds no reply any more, and takes none. */

@@ -17,6 +17,8 @@ final class Requests<Q extends Message> {
     private @Nullable Q waiting;
     private long waitingBytes;
     private boolean isEndDue;
+    /** Whether a request was delivered without room, and no reply has left since. */
+    private boolean isOnCredit;
 
     Requests(OpenCall<Q> call, Connection connection, CallTransport transport) {
         this.call = call;
@@ -69,8 +71,26 @@ final class Requests<Q extends Message> {
         waiting = null;
     }
 
+    /** The client has read the replies so far. */
+    void repliesLeft() {
+        isOnCredit = false;
+        deliverWaiting();
+    }
+
+    /**
+     * While other calls use up the room for replies, a client that reads gets one request at a time. Otherwise watchers
+     * that don't read would hold up its keep-alives, and its leases would end.
+     */
     private boolean mayDeliver() {
-        return call.isOpen() && !isPaused && call.hasRoom();
+        if (!call.isOpen() || isPaused) {
+            return false;
+        }
+        if (call.hasRoom()) {
+            return true;
+        }
+        boolean getsCredit = !isOnCredit && !call.hasUnreadReplies();
+        isOnCredit |= getsCredit;
+        return getsCredit;
     }
 
     private void deliver(Q request) {

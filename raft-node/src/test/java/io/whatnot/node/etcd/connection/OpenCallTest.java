@@ -95,6 +95,25 @@ final class OpenCallTest {
     }
 
     @Test
+    void aStreamThatReadsGetsOneRequestAtATimeWhileOthersUseUpTheRoom() throws RefusedCall {
+        Client deaf = new Client(2, null);
+        for (int i = 0; i < 5; i++) {
+            deaf.open(Shape.BOTH_STREAM).call.send(bytes(MIB - 1));
+        }
+        Call keepAlives = client.open(Shape.BOTH_STREAM);
+        assertThat(keepAlives.call.hasRoom()).isFalse();
+
+        keepAlives.call.requested(REQUEST, 3);
+        keepAlives.call.requested(REQUEST, 3);
+        keepAlives.call.send(bytes(1));
+        assertThat(keepAlives.events).containsExactly("read", "request", "read", "write 1");
+
+        keepAlives.drain();
+        assertThat(keepAlives.events).endsWith("write 1", "request", "read");
+        deaf.channel.close();
+    }
+
+    @Test
     void aPausedStreamGetsItsNextRequestWhenItResumes() throws RefusedCall {
         Call stream = client.open(Shape.BOTH_STREAM);
         stream.call.pauseRequests();
