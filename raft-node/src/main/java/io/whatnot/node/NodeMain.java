@@ -244,8 +244,6 @@ public final class NodeMain {
         set("log.io.grpc", "warn");
         // It logs a stack trace for each client that leaves with unread answers.
         set("log.io.grpc.netty.NettyServerHandler", "error");
-        // It logs one for each message that is too large. The client gets the reason.
-        set("log.io.grpc.netty.NettyServerStream", "error");
         set("log.io.scalecube", "error"); // it warns of each node that does not answer at once
         set("log.io.netty", "warn");
         // These two warn of some damaged TLS handshakes with a stack trace, so a stranger could fill the log.

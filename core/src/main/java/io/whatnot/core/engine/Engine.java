@@ -241,6 +241,11 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         directCalls.read(query, isLinearizable, peer, sink);
     }
 
+    /** Runs a task that makes several such calls, or calls for keys. They can then share an entry or a read index. */
+    public void gather(Runnable calls) {
+        directCalls.gather(calls);
+    }
+
     /** Begins to serve a key namespace, and creates it if necessary. Call at most once, after {@link #start}. */
     public KeyService keys(String namespace) {
         if (keys != null) {

@@ -4,7 +4,6 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
@@ -17,7 +16,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +40,6 @@ public final class BoundedListener implements AutoCloseable {
     private final int connectionsMaxOfAddress;
     private final Runnable refused;
     private volatile @Nullable FailedHandshakes handshakes;
-    private volatile @Nullable Supplier<ChannelHandler> fronts;
     private final AtomicInteger connections = new AtomicInteger();
     private final Map<SocketAddress, Channel> channels = new ConcurrentHashMap<>();
     /** The number of connections from each address. */
@@ -113,7 +110,7 @@ public final class BoundedListener implements AutoCloseable {
 
     /** Makes a gRPC server use this listener and ping idle connections. */
     public NettyServerBuilder listen(NettyServerBuilder server) {
-        handshakes = new FailedHandshakes(whose);
+        explainingHandshakes();
         return server.channelFactory(serverChannels)
                 .bossEventLoopGroup(loops)
                 .workerEventLoopGroup(loops)
@@ -124,10 +121,10 @@ public final class BoundedListener implements AutoCloseable {
                 .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** The same, and each connection gets a handler in front of the one that starts gRPC. */
-    public NettyServerBuilder listen(NettyServerBuilder server, Supplier<ChannelHandler> front) {
-        fronts = front;
-        return listen(server);
+    /** Logs why the TLS of a connection does not fit. A gRPC server does so anyway. */
+    public BoundedListener explainingHandshakes() {
+        handshakes = new FailedHandshakes(whose);
+        return this;
     }
 
     /** A Netty server that uses this listener, for protocols other than gRPC. */
@@ -198,10 +195,6 @@ public final class BoundedListener implements AutoCloseable {
             public void channelRead(ChannelHandlerContext context, Object accepted) {
                 Channel channel = (Channel) accepted;
                 if (admits(channel)) {
-                    Supplier<ChannelHandler> front = fronts;
-                    if (front != null) {
-                        channel.pipeline().addLast(front.get());
-                    }
                     FailedHandshakes ofGrpc = handshakes;
                     if (ofGrpc != null) {
                         ofGrpc.watch(channel);

@@ -7,6 +7,7 @@ import io.whatnot.node.access.AccessTargets;
 import io.whatnot.node.config.ConfigException;
 import io.whatnot.node.config.ConfigReader;
 import io.whatnot.node.config.NodeConfig;
+import io.whatnot.node.etcd.grpc.GrpcTargets;
 import io.whatnot.node.etcd.json.JsonTargets;
 import io.whatnot.node.http.HttpTargets;
 import io.whatnot.node.raft.RaftTargets;
@@ -33,6 +34,7 @@ public final class NodeTargets implements FuzzTargets {
         targets.put("web-token", AccessTargets::webToken);
         targets.put("configuration", NodeTargets::configuration);
         targets.put("endpoint", NodeTargets::endpoint);
+        targets.put("etcd-grpc", GrpcTargets::stream);
         targets.put("etcd-json", JsonTargets::body);
         targets.put("http", HttpTargets::http);
         targets.put("raft-message", RaftTargets::message);

@@ -66,6 +66,11 @@ public final class DirectCalls {
         }
     }
 
+    /** Runs a task that makes several calls, so that they can share an entry of the log or a read index. */
+    public void gather(Runnable calls) {
+        handler.gather(() -> reader.gather(calls));
+    }
+
     /** Answers a query, linearizably or from this node's state. */
     public void read(Query query, boolean isLinearizable, Peer peer, Answer.Sink sink) {
         read(reader.reading(query, peer.user()), isLinearizable, 0, peer, sink);

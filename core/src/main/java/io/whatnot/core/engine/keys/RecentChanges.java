@@ -19,6 +19,8 @@ final class RecentChanges {
     private long after;
 
     private long revision;
+    /** Many watches are behind at the same position. They share one batch, and so its encoding. */
+    private @Nullable ChangeBatch lastRead;
 
     /** Adds the batch that follows the last one. */
     void add(ChangeBatch batch) {
@@ -27,6 +29,7 @@ final class RecentChanges {
             bytes += ChangeBatch.bytes(each.change(), true);
         }
         revision = batch.revision();
+        lastRead = null;
         if (bytes > BYTES_MAX) {
             int dropped = 0;
             while (dropped < changes.size() && (bytes > BYTES_MAX / 2 || revisionAt(dropped) == after)) {
@@ -43,6 +46,7 @@ final class RecentChanges {
         bytes = 0;
         after = from;
         revision = from;
+        lastRead = null;
     }
 
     /** The next batch after a position; null if that is too old. */
@@ -50,6 +54,9 @@ final class RecentChanges {
     ChangeBatch after(long position) {
         if (position < after) {
             return null;
+        }
+        if (lastRead != null && lastRead.after() == position) {
+            return lastRead;
         }
         int low = 0;
         for (int high = changes.size(); low < high; ) {
@@ -60,7 +67,8 @@ final class RecentChanges {
                 high = middle;
             }
         }
-        return ChangeBatch.read(position, revision, changes.listIterator(low), Function.identity());
+        lastRead = ChangeBatch.read(position, revision, changes.listIterator(low), Function.identity());
+        return lastRead;
     }
 
     private long revisionAt(int index) {

@@ -25,6 +25,11 @@ import org.jspecify.annotations.Nullable;
  * second looks after all time limits, so that a call needs no timer.
  */
 public final class Connection implements UnreadBytes.Client {
+    /** What a transport learns through the channel's pipeline. */
+    public enum Event {
+        STOPPING
+    }
+
     /** The most open calls. More than all waiting locks of a node, so that their connection can still unlock. */
     public static final int CALLS_MAX = 16_384;
 
@@ -109,6 +114,11 @@ public final class Connection implements UnreadBytes.Client {
 
     public void release(long bytes) {
         requests.release(bytes);
+    }
+
+    /** Runs a task that handles all requests of one read of the socket. They go to the log or the leader together. */
+    public void gather(Runnable requests) {
+        all.node.engine().gather(requests);
     }
 
     void remove(OpenCall<?> call) {
@@ -200,6 +210,7 @@ public final class Connection implements UnreadBytes.Client {
     }
 
     void endStreams() {
+        channel.pipeline().fireUserEventTriggered(Event.STOPPING);
         for (OpenCall<?> call : List.copyOf(calls)) {
             if (call.isLasting()) {
                 call.abort(STOPPED);

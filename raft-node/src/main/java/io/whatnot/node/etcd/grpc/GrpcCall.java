@@ -2,9 +2,12 @@ package io.whatnot.node.etcd.grpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.Status;
+import io.grpc.Status.Code;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Stream;
 import io.whatnot.node.etcd.call.EtcdError;
 import io.whatnot.node.etcd.call.EtcdMethod;
 import io.whatnot.node.etcd.call.EtcdMethod.Shape;
@@ -14,46 +17,117 @@ import io.whatnot.node.etcd.connection.OpenCall;
 import io.whatnot.node.etcd.connection.RefusedCall;
 import org.jspecify.annotations.Nullable;
 
-/** Carries one call over gRPC. */
-final class GrpcCall implements CallTransport {
-    private static final Metadata.Key<String> TOKEN = key("token");
-    private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
-    private static final Metadata.Key<String> HAS_LEADER = key("hasleader");
+/** Carries one call over its HTTP/2 stream. Runs on the connection's event loop, except for {@link #write}. */
+final class GrpcCall<Q extends Message> implements CallTransport {
+    private final GrpcConnection http2;
+    private final Http2Stream stream;
+    private final EtcdMethod<Q> method;
+    private final GrpcMessages messages;
+    private final OpenCall<Q> call;
 
-    private final ServerCall<ByteString, ByteString> call;
-    private boolean hasSentHeaders;
+    /** Bytes that came while a request waits. They keep their part of the stream's window, which bounds them. */
+    private @Nullable ByteBuf waiting;
 
-    private GrpcCall(ServerCall<ByteString, ByteString> call) {
-        this.call = call;
+    private boolean mayRead;
+    private boolean isReading;
+    private boolean isRequestsEndDue;
+    private boolean hadReply;
+    private boolean hasEnded;
+    private int repliesUnderWay;
+
+    /** Admits the call. {@link #start} must follow. */
+    GrpcCall(
+            GrpcConnection http2, Http2Stream stream, Connection connection, EtcdMethod<Q> method, Http2Headers headers)
+            throws RefusedCall {
+        this.http2 = http2;
+        this.stream = stream;
+        this.method = method;
+        this.messages = new GrpcMessages(http2);
+        this.mayRead = method.shape() != Shape.BOTH_STREAM;
+        this.call = connection.open(method, GrpcHeaders.token(headers), GrpcHeaders.needsLeader(headers), this);
     }
 
-    static <Q extends Message> ServerCall.Listener<ByteString> start(
-            EtcdMethod<Q> method, ServerCall<ByteString, ByteString> call, Metadata headers) {
-        GrpcCall transport = new GrpcCall(call);
-        OpenCall<Q> open;
+    // ---- from the stream
+
+    void start() {
+        call.start();
+    }
+
+    /** Returns how many of the bytes the client may send again at once. */
+    int received(ByteBuf bytes, boolean isLast) {
+        int size = bytes.readableBytes();
+        if (waiting == null) {
+            read(bytes);
+        }
+        int left = hasEnded ? 0 : bytes.readableBytes();
+        if (left > 0) {
+            waiting = (waiting == null ? Unpooled.buffer(left) : waiting).writeBytes(bytes);
+        }
+        isRequestsEndDue |= isLast;
+        endRequestsIfRead();
+        return size - left;
+    }
+
+    /** The client has cancelled the call or gone, or both sides have ended the stream. */
+    void closed() {
+        if (!hasEnded) {
+            stopReading();
+            call.gone();
+        }
+    }
+
+    private void read(ByteBuf bytes) {
+        isReading = true;
         try {
-            Connection connection = call.getAttributes().get(GrpcServer.CONNECTION);
-            if (connection == null) {
-                throw new RefusedCall(Status.Code.UNAVAILABLE, "the connection is closed");
+            while (mayRead && !hasEnded && bytes.isReadable()) {
+                ByteString message = messages.next(bytes);
+                if (message != null) {
+                    mayRead = method.shape() != Shape.BOTH_STREAM;
+                    call.requested(ProtobufRequests.parse(method.request(), message), message.size());
+                }
             }
-            String token = headers.get(TOKEN);
-            open = connection.open(
-                    method,
-                    token == null ? headers.get(AUTHORIZATION) : token,
-                    "true".equals(headers.get(HAS_LEADER)),
-                    transport);
         } catch (RefusedCall refused) {
-            transport.end(refused.error());
-            return new ServerCall.Listener<>() {};
+            mayRead = false;
+            call.abort(refused.error());
+        } finally {
+            isReading = false;
         }
-        if (method.shape() != Shape.UNARY) {
-            call.setOnReadyThreshold(1); // ready then means that nothing is queued
+    }
+
+    private void endRequestsIfRead() {
+        if (!isRequestsEndDue || waiting != null || hasEnded) {
+            return;
         }
-        if (method.shape() != Shape.BOTH_STREAM) {
-            transport.readAll();
+        isRequestsEndDue = false;
+        if (messages.isInMessage()) {
+            call.abort(new EtcdError(Code.INTERNAL, "the stream has ended in the middle of a request"));
+        } else {
+            call.requestsEnded();
         }
-        open.start();
-        return new Events<>(method.request(), open);
+    }
+
+    private void stopReading() {
+        hasEnded = true;
+        waiting = null;
+        messages.clear();
+    }
+
+    // ---- from the call
+
+    @Override
+    public void readRequest() {
+        mayRead = true;
+        ByteBuf bytes = waiting;
+        if (isReading || bytes == null) {
+            return;
+        }
+        int before = bytes.readableBytes();
+        read(bytes);
+        if (!hasEnded) {
+            waiting = bytes.isReadable() ? bytes.discardSomeReadBytes() : null;
+            http2.consumed(stream, before - bytes.readableBytes());
+            endRequestsIfRead();
+        }
     }
 
     @Override
@@ -63,81 +137,40 @@ final class GrpcCall implements CallTransport {
 
     @Override
     public void write(ByteString encodedReply) {
-        if (!hasSentHeaders) {
-            hasSentHeaders = true;
-            call.sendHeaders(new Metadata());
+        http2.onEventLoop(GrpcMessages.withPrefix(encodedReply, http2.buffers()), this::write);
+    }
+
+    private void write(ByteBuf reply) {
+        if (hasEnded) {
+            reply.release();
+            return;
         }
-        call.sendMessage(encodedReply);
+        if (!hadReply) {
+            hadReply = true;
+            http2.writeHeaders(stream, GrpcHeaders.RESPONSE);
+        }
+        ChannelFuture written = http2.writeData(stream, reply);
+        if (method.shape() != Shape.UNARY) {
+            repliesUnderWay++;
+            written.addListener(done -> {
+                if (--repliesUnderWay == 0 && !hasEnded) {
+                    http2.later(call::drained); // not inside the codec's write
+                }
+            });
+        }
+    }
+
+    /** A single reply counts as unread until the call has ended. */
+    @Override
+    public boolean isDrained() {
+        return method.shape() != Shape.UNARY && repliesUnderWay == 0;
     }
 
     @Override
     public void end(@Nullable EtcdError error) {
-        call.close(error == null ? Status.OK : status(error), new Metadata());
-        if (error != null || !call.getMethodDescriptor().getType().clientSendsOneMessage()) {
-            readAll();
-        }
-    }
-
-    /** A single reply stays in gRPC's buffer until the call ends. */
-    @Override
-    public boolean isDrained() {
-        return !call.getMethodDescriptor().getType().serverSendsOneMessage() && call.isReady();
-    }
-
-    @Override
-    public void readRequest() {
-        call.request(1);
-    }
-
-    /** gRPC would keep messages that nobody asks for, and no limit would count them. */
-    private void readAll() {
-        call.request(Integer.MAX_VALUE);
-    }
-
-    static Status status(EtcdError error) {
-        return error.code().toStatus().withDescription(error.text());
-    }
-
-    private static Metadata.Key<String> key(String name) {
-        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
-    }
-
-    private static final class Events<Q extends Message> extends ServerCall.Listener<ByteString> {
-        private final Q prototype;
-        private final OpenCall<Q> open;
-
-        Events(Q prototype, OpenCall<Q> open) {
-            this.prototype = prototype;
-            this.open = open;
-        }
-
-        @Override
-        public void onMessage(ByteString bytes) {
-            try {
-                open.requested(ProtobufRequests.parse(prototype, bytes), bytes.size());
-            } catch (RefusedCall refused) {
-                open.abort(refused.error());
-            }
-        }
-
-        @Override
-        public void onHalfClose() {
-            open.requestsEnded();
-        }
-
-        @Override
-        public void onReady() {
-            open.drained();
-        }
-
-        @Override
-        public void onCancel() {
-            open.gone();
-        }
-
-        @Override
-        public void onComplete() {
-            open.gone();
+        if (!hasEnded) {
+            stopReading();
+            http2.end(stream, GrpcHeaders.trailers(error, hadReply)).addListener(done -> call.gone());
         }
     }
 }

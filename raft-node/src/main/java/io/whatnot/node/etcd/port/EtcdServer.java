@@ -1,9 +1,11 @@
 package io.whatnot.node.etcd.port;
 
-import io.grpc.Server;
 import io.grpc.ServerCredentials;
 import io.grpc.TlsServerCredentials;
-import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
@@ -14,7 +16,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.whatnot.node.etcd.call.EtcdMethod;
 import io.whatnot.node.etcd.connection.Connections;
-import io.whatnot.node.etcd.grpc.GrpcServer;
+import io.whatnot.node.etcd.grpc.GrpcMethods;
 import io.whatnot.node.etcd.json.JsonRoutes;
 import io.whatnot.node.net.BoundedListener;
 import java.io.IOException;
@@ -30,7 +32,7 @@ final class EtcdServer implements AutoCloseable {
 
     private final Connections connections;
     private final BoundedListener listener;
-    private final Server server;
+    private final Channel server;
 
     /**
      * Begins to listen.
@@ -47,15 +49,24 @@ final class EtcdServer implements AutoCloseable {
             throws IOException {
         this.connections = connections;
         this.listener = listener;
-        try {
-            JsonRoutes routes = new JsonRoutes(methods, about);
-            NettyServerBuilder builder =
-                    listener.listen(NettyServerBuilder.forAddress(address), () -> new Front(tls, connections, routes));
-            this.server = GrpcServer.build(builder, methods, connections).start();
-        } catch (IOException | RuntimeException e) {
+        GrpcMethods grpc = new GrpcMethods(methods);
+        JsonRoutes routes = new JsonRoutes(methods, about);
+        ChannelFuture bound = listener.explainingHandshakes()
+                .bootstrap()
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        channel.pipeline().addLast(new Front(tls, connections, grpc, routes));
+                    }
+                })
+                .bind(address)
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
             listener.close();
-            throw e;
+            throw new IOException("Failed to bind to address " + address, bound.cause());
         }
+        this.server = bound.channel();
     }
 
     /**
@@ -79,28 +90,23 @@ final class EtcdServer implements AutoCloseable {
     }
 
     int port() {
-        return server.getPort();
+        return ((InetSocketAddress) server.localAddress()).getPort();
     }
 
-    /**
-     * Ends the streams, gives other calls a moment, and closes the sockets. gRPC's {@code shutdownNow} would cancel the
-     * streams, and etcd's clients never resume a watch that was cancelled.
-     */
+    /** Ends the streams with an error after which clients resume them, gives other calls a moment, and closes the sockets. */
     @Override
     public void close() {
-        server.shutdown();
+        server.close().awaitUninterruptibly(CLOSE_MILLIS);
         connections.endStreams();
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_MILLIS);
         try {
             while (connections.openCalls() > 0 && System.nanoTime() - end < 0) {
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             }
-            connections.closeAll();
-            server.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
-            connections.closeAll();
             Thread.currentThread().interrupt();
         }
+        connections.closeAll();
         listener.close();
     }
 }

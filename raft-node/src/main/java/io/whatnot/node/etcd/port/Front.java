@@ -1,27 +1,24 @@
 package io.whatnot.node.etcd.port;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.whatnot.node.etcd.connection.Connection;
 import io.whatnot.node.etcd.connection.Connections;
+import io.whatnot.node.etcd.grpc.GrpcConnection;
+import io.whatnot.node.etcd.grpc.GrpcMethods;
 import io.whatnot.node.etcd.json.JsonExchanges;
 import io.whatnot.node.etcd.json.JsonRoutes;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Gives a new connection to gRPC or to JSON, by its first bytes after TLS. gRPC's server has accepted the connection, and
- * has put the handler that would start HTTP/2 behind this one. The front takes that handler out before it runs.
- */
+/** Gives a new connection to gRPC or to JSON, by its first bytes after TLS. */
 final class Front extends ByteToMessageDecoder {
     private static final Logger LOG = LoggerFactory.getLogger(Front.class);
 
@@ -32,19 +29,19 @@ final class Front extends ByteToMessageDecoder {
 
     private final @Nullable SslContext tls;
     private final Connections connections;
+    private final GrpcMethods methods;
     private final JsonRoutes routes;
-    private @Nullable ChannelHandler grpc;
     private @Nullable Future<?> deadline;
 
-    Front(@Nullable SslContext tls, Connections connections, JsonRoutes routes) {
+    Front(@Nullable SslContext tls, Connections connections, GrpcMethods methods, JsonRoutes routes) {
         this.tls = tls;
         this.connections = connections;
+        this.methods = methods;
         this.routes = routes;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        grpc = context.pipeline().removeLast();
         if (tls != null) {
             context.pipeline().addBefore(context.name(), null, tls.newHandler(context.alloc()));
         }
@@ -60,7 +57,7 @@ final class Front extends ByteToMessageDecoder {
         Connection connection = connections.add(
                 context.channel(), secured == null ? null : secured.engine().getSession());
         if (bytes.getInt(bytes.readerIndex()) == HTTP2_PREFACE) {
-            context.pipeline().addLast(Objects.requireNonNull(grpc));
+            GrpcConnection.serve(context.channel(), connection, methods);
         } else {
             JsonExchanges.serve(context.channel(), connection, routes);
         }

@@ -16,7 +16,6 @@ import io.whatnot.node.etcd.v3.ResponseHeader;
 import io.whatnot.node.etcd.v3.StatusResponse;
 import io.whatnot.node.etcd.v3.TxnRequest;
 import java.util.Comparator;
-import java.util.regex.Pattern;
 
 /**
  * All that may differ between etcd and Whatnot. The rules that differ are in the table of docs/etcd.md. The other
@@ -26,10 +25,6 @@ final class AllowedDifferences {
     private static final RequestOp PUT = RequestOp.newBuilder()
             .setRequestPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("twice")))
             .build();
-
-    /** The gRPC libraries of Go and Java refuse a message above 2 MiB, each in its own words. */
-    private static final Pattern LARGE_MESSAGE =
-            Pattern.compile("grpc: received message larger than max|gRPC message exceeds maximum size");
 
     private AllowedDifferences() {}
 
@@ -74,12 +69,8 @@ final class AllowedDifferences {
 
     /** An answer of either server, without all that may differ. */
     static Answer comparable(Answer answer) {
-        if (answer instanceof Answer.Reply reply) {
-            return new Answer.Reply(Messages.rewrite(reply.message(), AllowedDifferences::comparablePart));
-        }
-        return answer instanceof Answer.Refusal refusal
-                        && LARGE_MESSAGE.matcher(refusal.text()).lookingAt()
-                ? new Answer.Refusal(refusal.code(), "the message is too large")
+        return answer instanceof Answer.Reply reply
+                ? new Answer.Reply(Messages.rewrite(reply.message(), AllowedDifferences::comparablePart))
                 : answer;
     }
 

@@ -5,15 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
@@ -25,6 +28,7 @@ import io.whatnot.node.etcd.call.EtcdCall;
 import io.whatnot.node.etcd.call.EtcdError;
 import io.whatnot.node.etcd.call.EtcdMethod;
 import io.whatnot.node.etcd.call.EtcdMethod.Shape;
+import io.whatnot.node.etcd.connection.CallTransport;
 import io.whatnot.node.etcd.connection.Connection;
 import io.whatnot.node.etcd.connection.Connections;
 import io.whatnot.node.etcd.connection.TestEngine;
@@ -44,9 +48,12 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -187,9 +194,63 @@ final class EtcdServerTest {
                 .hasMessageContainingAll("RESOURCE_EXHAUSTED", "2097152");
         assertThatThrownBy(() -> call(channel, "Echo", A, CallOptions.DEFAULT.withCompression("gzip")))
                 .hasMessageStartingWith("UNIMPLEMENTED");
+        assertThatThrownBy(() -> call(channel, "Missing", A, CallOptions.DEFAULT))
+                .hasMessageContainingAll("UNIMPLEMENTED", "/test/Missing");
         assertThatThrownBy(() -> call(channel, "Txn", deep, CallOptions.DEFAULT))
                 .hasMessageContainingAll("INVALID_ARGUMENT", "not a valid TxnRequest", "nesting");
         assertThat(call(channel, "Echo", A, CallOptions.DEFAULT)).isEqualTo(A);
+    }
+
+    @Test
+    void requestsThatWaitBeyondTheWindowOfTheirStreamAllArriveInOrder() throws Exception {
+        List<Long> echoed = new CopyOnWriteArrayList<>();
+        CompletableFuture<Status> end = new CompletableFuture<>();
+        ClientCall<PutRequest, PutRequest> call =
+                channel.newCall(descriptor("Each", MethodType.BIDI_STREAMING, EMPTY), CallOptions.DEFAULT);
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(PutRequest reply) {
+                        echoed.add(reply.getLease());
+                    }
+
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        end.complete(status);
+                    }
+                },
+                new Metadata());
+        PutRequest part =
+                A.toBuilder().setValue(LARGE.getValue().substring(0, 100_000)).build();
+        LongStream.range(0, 60)
+                .forEach(i -> call.sendMessage(part.toBuilder().setLease(i).build()));
+        await().atMost(Duration.ofSeconds(60))
+                .until(() ->
+                        connections.counters().getOrDefault("etcd_buffered_bytes", 0L) > CallTransport.WINDOW_BYTES);
+        assertThat(call(channel, "Echo", LARGE, CallOptions.DEFAULT)).isEqualTo(LARGE);
+
+        call.request(60);
+        await().atMost(Duration.ofSeconds(60)).until(() -> echoed.size() == 60);
+
+        assertThat(echoed).isEqualTo(LongStream.range(0, 60).boxed().toList());
+        call.cancel("done", null);
+        assertThat(end.get().getCode()).isEqualTo(Code.CANCELLED);
+    }
+
+    @Test
+    void manyCancelledCallsLeaveTheConnectionOpen() {
+        assertThat(call(channel, "Echo", A, CallOptions.DEFAULT)).isEqualTo(A);
+        Iterator<PutRequest> lasting = ClientCalls.blockingServerStreamingCall(
+                channel, descriptor("Flood", MethodType.SERVER_STREAMING, EMPTY), CallOptions.DEFAULT, EMPTY);
+        for (int i = 0; i < 1_000; i++) {
+            ClientCall<PutRequest, PutRequest> call =
+                    channel.newCall(descriptor("Each", MethodType.BIDI_STREAMING, EMPTY), CallOptions.DEFAULT);
+            call.start(new ClientCall.Listener<>() {}, new Metadata());
+            call.cancel("never mind", null);
+        }
+
+        assertThat(call(channel, "Echo", A, CallOptions.DEFAULT)).isEqualTo(A);
+        assertThat(Iterators.size(lasting)).isEqualTo(Flood.REPLIES);
     }
 
     @Test

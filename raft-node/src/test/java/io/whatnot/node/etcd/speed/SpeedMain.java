@@ -24,9 +24,9 @@ final class SpeedMain {
     private static final int WARM_UP_ROUNDS = 2;
 
     /** Java compiles for a while after each new kind of load, and longest after the first. etcd needs only the rounds above. */
-    private static final int COMPILING_TURNS = 12;
+    private static final int COMPILING_TURNS = 20;
 
-    private static final int FIRST_COMPILING_TURNS = 40;
+    private static final int FIRST_COMPILING_TURNS = 120;
 
     /** After this many turns without load, the memory is read. */
     private static final int SETTLING_TURNS = 10;
