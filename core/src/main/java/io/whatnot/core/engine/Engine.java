@@ -41,11 +41,7 @@ import io.whatnot.core.state.Applied;
 import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.Settings;
 import io.whatnot.core.state.State;
-import io.whatnot.core.state.Trees;
 import io.whatnot.core.state.UnsupportedLevelException;
-import io.whatnot.core.state.keys.KeySpace;
-import io.whatnot.core.state.keys.Keys;
-import io.whatnot.core.time.ProcessUsage;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.ClusterId;
 import io.whatnot.core.wire.FrameListener;
@@ -317,7 +313,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     public V1.StatusReply.Builder status() {
         State state = machine.state();
         V1.Leader leader = controlHub.leader();
-        V1.StatusReply.Builder status = V1.StatusReply.newBuilder()
+        V1.StatusReply.Builder status = StatusFigures.of(state)
                 .setCluster(options.clusterName)
                 .setClusterId(ClusterId.text(log.clusterId()))
                 .setLeader(leader)
@@ -325,56 +321,20 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 .setRole(leader.getHere() ? "leader" : leader.getEndpoint().isEmpty() ? "no leader known" : "follower")
                 .setTerm(ticker.term())
                 .setAppliedIndex(appliedIndex)
-                .setRevision(state.revision())
-                .setTime(state.timeMillis())
-                .setEpoch(state.epoch())
                 .setRecoveryLeftMillis(RecoveryProgress.leftMillis(state, timeMillis()))
                 .setRecoveryBoundMillis(ttlSharing.recoveryBoundMillis())
-                .setSessions(state.sessions().count())
-                .setLeases(state.locks().leaseCount())
-                .setWaiting(state.locks().waitingCount())
-                .setNamespaces(state.elements().namespaceCount())
-                .setStateBytes(state.bytes())
                 .setStateBytesMax(Math.min(state.settings().stateBytesMax(), memory.stateBytesMax()))
-                .setFeatureLevel(state.level())
                 .setFeatureLevelMax(options.levelMax)
                 .setConnections(controlHub.connectionCount())
                 .setWatches(watchHub.watchCount());
         lastKnown.describe(status);
-        long elements = 0;
-        for (String namespace : state.elements().namespaces()) {
-            elements += Trees.count(state, namespace);
-        }
-        countKeys(state.keys(), status);
         KeyService service = keys;
-        Runtime jvm = Runtime.getRuntime();
-        ProcessUsage usage = ProcessUsage.now();
-        usage.cpuNanos().ifPresent(nanos -> status.putCounters("process_cpu_micros", nanos / 1000));
-        usage.contextSwitches().ifPresent(switches -> status.putCounters("process_context_switches", switches));
-        return status.setElements(elements)
-                .putAllCounters(counters.all())
-                .putCounters("process_start_millis", ProcessUsage.startMillis())
+        return status.putAllCounters(counters.all())
                 .putCounters("commits", requests.commits().count())
                 .putCounters("commit_micros", requests.commits().sumMicros())
                 .putCounters("key_watches", service == null ? 0 : service.watchCount())
                 .putCounters("watches_behind", watchHub.behindCount())
-                .putCounters("watch_revisions_behind", watchHub.revisionsBehind())
-                .putCounters("heap_bytes", jvm.totalMemory() - jvm.freeMemory())
-                .putCounters("heap_bytes_max", jvm.maxMemory());
-    }
-
-    private static void countKeys(Keys keys, V1.StatusReply.Builder status) {
-        if (!keys.spaces().isEmpty()) {
-            status.putCounters(
-                            "keys",
-                            keys.spaces().stream().mapToLong(KeySpace::size).sum())
-                    .putCounters(
-                            "key_leases",
-                            keys.spaces().stream()
-                                    .mapToLong(space -> space.leases().size())
-                                    .sum())
-                    .putCounters("key_history_bytes", keys.historyBytes());
-        }
+                .putCounters("watch_revisions_behind", watchHub.revisionsBehind());
     }
 
     /** The cluster time: exact on the leader, and that of the last applied entry on other nodes. */
