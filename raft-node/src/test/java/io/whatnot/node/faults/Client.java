@@ -6,7 +6,9 @@ import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.ErrorCode;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 
 /** What the workloads of one client process share: its history, its way to the cluster, and what it was told to do. */
@@ -28,6 +30,7 @@ final class Client {
             ErrorCode.TIMEOUT);
 
     private final String name;
+    private final String firstEndpoints;
     private volatile String endpoints;
     private final History history;
     private final TokenSupplier tokens = new TokenSupplier();
@@ -36,6 +39,7 @@ final class Client {
 
     Client(String name, String endpoints, History history, long generation) {
         this.name = name;
+        this.firstEndpoints = endpoints;
         this.endpoints = endpoints;
         this.history = history;
         this.generation = generation;
@@ -65,6 +69,11 @@ final class Client {
     /** Where the nodes are now. Those who are connected learn that by themselves. */
     void nodesAreAt(String endpoints) {
         this.endpoints = endpoints;
+    }
+
+    /** Whether other nodes have replaced all those that this client began with. */
+    boolean haveFirstNodesLeft() {
+        return Collections.disjoint(List.of(firstEndpoints.split(",", -1)), List.of(endpoints.split(",", -1)));
     }
 
     boolean isStopped() {

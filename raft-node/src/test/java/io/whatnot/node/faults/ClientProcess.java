@@ -75,7 +75,12 @@ final class ClientProcess {
                 String[] words = line.split(" ", -1);
                 switch (words[0]) {
                     case "generation" -> client.enter(Long.parseLong(words[1]));
-                    case "nodes" -> client.nodesAreAt(words[1]);
+                    case "nodes" -> {
+                        client.nodesAreAt(words[1]);
+                        if (client.haveFirstNodesLeft()) { // these two were told to use no others
+                            objects.removeManagers(List.of(waiter, other));
+                        }
+                    }
                     case "tokens" -> client.tokens().supply(TokenSupplier.Supply.valueOf(words[1]));
                     case "check" -> {
                         objects.check(Boolean.parseBoolean(words[2]));

@@ -13,7 +13,7 @@ import java.util.function.BiConsumer;
  * ends because of a passing fault. No fault here is a reason to end a watch, cache, kept element or candidacy. A lease
  * may be lost, unless the next check says that leases must last.
  *
- * <p>An object's lines are {@code wanted KIND}, {@code works}, {@code delayed WHY}, {@code ended WHY} and {@code lost
+ * <p>An object's lines are {@code wanted KIND}, {@code unwanted}, {@code works}, {@code delayed WHY}, {@code ended WHY} and {@code lost
  * WHY}. A client's are {@code check}, {@code checked LEASES_MUST_LAST} and {@code closing}.
  */
 final class OpenObjectChecker {
@@ -67,6 +67,7 @@ final class OpenObjectChecker {
         }
         switch (line.word(0)) {
             case "wanted" -> owner.objects.put(line.what(), new Tracked(line.word(1) + " " + line.what()));
+            case "unwanted" -> owner.objects.remove(line.what());
             case "check" -> {
                 owner.checkBeganNanos = line.nanos();
                 owner.objects.values().forEach(object -> change(object, State.SILENT));

@@ -77,6 +77,16 @@ final class OpenObjects implements AutoCloseable {
         managers.forEach(each -> objects.add(new Manager(each)));
     }
 
+    /** These are no longer checked. */
+    void removeManagers(List<NamespaceManager> managers) {
+        for (OpenObject object : List.copyOf(objects)) {
+            if (object instanceof Manager each && managers.contains(each.checked)) {
+                each.note("unwanted");
+                objects.remove(each);
+            }
+        }
+    }
+
     /** Opens what could not be opened yet, and acquires another lease if the SDK has reported a loss. */
     synchronized void openMissing() throws InterruptedException {
         try {
