@@ -10,12 +10,18 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import io.whatnot.core.model.Command;
+import io.whatnot.core.model.Key;
+import io.whatnot.core.model.KeyCommand;
+import io.whatnot.core.model.KeyComparison;
+import io.whatnot.core.model.KeyOperation;
+import io.whatnot.core.model.KeyRange;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Token;
 import io.whatnot.core.model.UnsupportedException;
+import io.whatnot.core.model.Value;
 import io.whatnot.core.protocol.log.V1Log;
 import io.whatnot.core.protocol.v1.V1;
 import java.util.ArrayList;
@@ -65,6 +71,14 @@ class UnknownFieldsTest {
                     List.of(new SessionCommand.Held(1, "", acquire, new Token(1))),
                     reclaim.outstanding(),
                     reclaim.more());
+        }
+        if (command instanceof KeyCommand.Write) {
+            Key key = Key.of("a");
+            KeyOperation branch = new KeyOperation.Branch(
+                    List.of(KeyComparison.of(key, KeyComparison.Field.VERSION, KeyComparison.Relation.EQUAL, 0)),
+                    List.of(KeyOperation.Put.of(key, Value.NONE, 0), KeyOperation.Get.of(KeyRange.ALL)),
+                    List.of(new KeyOperation.Delete(KeyRange.ALL, false)));
+            return new KeyCommand.Write("n", "", branch);
         }
         return command instanceof LeaseCommand.Acquire ? acquire : command;
     }
