@@ -705,7 +705,9 @@ final class RaftLogTest {
     void jraftDescribesItselfInANodesFolderAndNotWhereTheProcessWasStarted() throws Exception {
         awaitLeading(start(open("shop", "n1")));
         Path described = Path.of(System.getProperty("jraft.signal.node.describe.dir", ""));
-        assertThat(described).isAbsolute().hasFileName("volatile");
+        assertThat(described).isAbsolute();
+        // The first node of this process may have been an elastic instance of another test, with a temporary folder.
+        assertThat(described.getFileName()).asString().matches("volatile|whatnot-[0-9]+");
         Files.createDirectories(described); // it is of the first node of this process, which may be gone
 
         long self = ProcessHandle.current().pid();

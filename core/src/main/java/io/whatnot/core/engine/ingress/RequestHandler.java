@@ -17,6 +17,7 @@ import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Command;
+import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.KeyCommand;
@@ -211,7 +212,8 @@ public final class RequestHandler {
     private void propose(DecodedRequest decoded, Answer.Sink sink) {
         Request request = decoded.request();
         Command command = request.command();
-        Refused above = machine.state().refuseAbove(command);
+        Refused above = refuseLargeValue(command);
+        above = above != null ? above : machine.state().refuseAbove(command);
         boolean reachesOtherNodes = command instanceof AdminCommand.RaiseEpoch
                 || command instanceof AdminCommand.RaiseLevel
                 || command instanceof AdminCommand.ChangeMembers;
@@ -233,6 +235,23 @@ public final class RequestHandler {
         } else {
             admitIfRoom(decoded, sink);
         }
+    }
+
+    /** Only a key can have a value above what any setting allows for an element. */
+    private @Nullable Refused refuseLargeValue(Command command) {
+        int size = 0;
+        if (command instanceof ElementCommand.Put put) {
+            size = machine.state().keys().space(put.namespace()) == null
+                    ? put.value().size()
+                    : 0;
+        } else if (command instanceof ElementCommand.RegisterUnique unique) {
+            size = unique.value().size();
+        }
+        return size <= ElementCommand.VALUE_BYTES_MAX
+                ? null
+                : new Refused(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "value has " + size + " bytes, but may never have more than " + ElementCommand.VALUE_BYTES_MAX);
     }
 
     /** Goes on once a loss of memory would begin a higher epoch than this one. */
