@@ -155,6 +155,7 @@ final class ClusterScriptTest {
 
     @Test
     @Tag("thorough")
+    @Tag("thorough")
     void aSecureClusterAcceptsACertificateThatIsCreatedAsDocumented() throws Exception {
         assertThat(Path.of("..", "..", "docs", "security.md"))
                 .content()

@@ -186,7 +186,7 @@ final class LauncherTest {
     @Test
     void everyScriptThatBuildsAModuleAlsoBuildsTheModulesThatItNeeds() throws IOException {
         List<String> builds = new ArrayList<>();
-        try (Stream<Path> scripts = Files.list(root.resolve("scripts"))) {
+        try (Stream<Path> scripts = Files.walk(root.resolve("scripts")).filter(Files::isRegularFile)) {
             for (Path script : scripts.toList()) {
                 Files.readAllLines(script).stream()
                         .filter(line -> line.contains(" -pl ") && !line.contains(" -pl '!"))

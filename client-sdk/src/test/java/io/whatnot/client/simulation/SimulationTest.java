@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
@@ -65,6 +66,7 @@ final class SimulationTest {
     }
 
     @Test
+    @Tag("thorough")
     void aSeedDoesTheSameInAnotherJvm() throws Exception {
         Map<Long, String> here = new ConcurrentSkipListMap<>();
         for (long seed = 1; seed <= SEEDS_IN_ANOTHER_JVM; seed++) {

@@ -269,6 +269,7 @@ final class AccessClusterTest {
 
     @Test
     @Tag("thorough")
+    @Tag("thorough")
     void anotherPasswordEndsWhatWasBegunWithTheOldOne() throws Exception {
         try (NamespaceManager ada = administrator();
                 NamespaceManager thief = NamespaceManager.builder()

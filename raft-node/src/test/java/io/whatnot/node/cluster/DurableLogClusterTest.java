@@ -60,6 +60,7 @@ final class DurableLogClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void whenAllAreKilledAtOnceUnderLoadNothingAcknowledgedIsLostAndWhatWasHeldIsHeldOn() throws Exception {
         start();
         try (NamespaceManager holder = connect("holder");

@@ -52,6 +52,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void whenTheLeaderIsKilledUnderLoadNothingAcknowledgedIsLostAndNothingHeldIsLost() throws Exception {
         cluster = ProcessCluster.start(folder, 3);
         int leader = cluster.awaitLeader();
