@@ -99,6 +99,9 @@ public final class QueueLog {
         if (request.command() instanceof LeaseCommand.Release release) {
             return new LeaseId(id.session(), release.lease()) + " is released: " + outcome(result);
         }
+        if (request.command() instanceof LeaseCommand.Adopt adopt) {
+            return new LeaseId(id.session(), adopt.lease()) + " is in use" + ownerOf(request) + ": " + outcome(result);
+        }
         return request.command() instanceof LeaseCommand.Cancel cancel
                 ? new LeaseId(id.session(), cancel.request()) + " is cancelled: " + outcome(result)
                 : null;
@@ -116,7 +119,11 @@ public final class QueueLog {
 
     private static String outcome(Result result) {
         if (result instanceof Result.Granted granted) {
-            return "granted with token " + granted.token().value();
+            return switch (granted.caching()) {
+                case NONE -> "granted with token " + granted.token().value();
+                case CACHED -> "granted with token " + granted.token().value() + ", cached";
+                case RECALLED -> "recalled";
+            };
         }
         if (result instanceof Result.Queued queued) {
             return "waits in place " + queued.position() + " behind "

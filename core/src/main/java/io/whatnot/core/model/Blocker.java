@@ -13,6 +13,7 @@ package io.whatnot.core.model;
  *     to get an age, compare it with another cluster time, such as {@link WatchEvent#timeMillis}
  * @param remainingMillis the time until the current deadline of the lease or its session; for a waiting request, the
  *     time until it times out
+ * @param caching whether the holder only keeps the lease for later uses
  */
 public record Blocker(
         LeaseId id,
@@ -22,4 +23,18 @@ public record Blocker(
         String owner,
         String label,
         long sinceMillis,
-        long remainingMillis) {}
+        long remainingMillis,
+        Caching caching) {
+    /** An ordinary lease, or a waiting request. */
+    public Blocker(
+            LeaseId id,
+            boolean waiting,
+            Target target,
+            Actor holder,
+            String owner,
+            String label,
+            long sinceMillis,
+            long remainingMillis) {
+        this(id, waiting, target, holder, owner, label, sinceMillis, remainingMillis, Caching.NONE);
+    }
+}

@@ -55,6 +55,7 @@ public final class FeatureLevel {
      * limits leave it out. The state has the cluster's id: {@link ClusterCommand.Identify}.
      * Only sessions decide how long a recovery takes: {@link ClusterCommand.SettleTtl}, {@link AdminCommand.EndRecovery}.
      * An epoch can name its first revision: {@link ClusterCommand.Epoch}. Key namespaces: {@link KeyCommand}.
+     * Cached leases: {@link LeaseCommand.Acquire#cached}.
      */
     public static final int TWELFTH = 12;
 

@@ -15,6 +15,11 @@ public sealed interface LeaseCommand extends Command {
     /** The longest label, in characters. */
     int LABEL_MAX = 256;
 
+    /** The owner of a cached lease, until another owner adopts it. A change with this owner passes the lease. */
+    static String ownerOfCached(LeaseId lease) {
+        return "cached:" + lease;
+    }
+
     /**
      * Requests a lease on all targets atomically. The request holds no target while it waits. If the target is a claim,
      * it requests slots from the nearest pool, at or above the path, that serves the path. A claim fails with
@@ -26,8 +31,18 @@ public sealed interface LeaseCommand extends Command {
      * @param ttlMillis how long the lease lasts after the grant, unless renewed; 0: as long as the session lives
      * @param waitMillis how long to wait at most; 0: not at all
      * @param label a text that waiting clients see
+     * @param cached whether the client wants to keep the lease between uses; {@link Result.Granted#caching} has the answer
+     * @param copyOf the sequence of a cached SHARED lease on the same targets, whose token the new lease gets at once; 0
+     *     for none
      */
-    record Acquire(String namespace, List<Target> targets, long ttlMillis, long waitMillis, String label)
+    record Acquire(
+            String namespace,
+            List<Target> targets,
+            long ttlMillis,
+            long waitMillis,
+            String label,
+            boolean cached,
+            long copyOf)
             implements LeaseCommand {
         public Acquire {
             Rules.namespace(namespace);
@@ -41,6 +56,30 @@ public sealed interface LeaseCommand extends Command {
             }
             Rules.between("wait in milliseconds", waitMillis, 0, TTL_MILLIS_MAX);
             Rules.text("label", label, LABEL_MAX);
+            Rules.notNegative("copied lease", copyOf);
+            if (cached || copyOf != 0) {
+                checkCaching(targets, ttlMillis);
+            }
+            if (copyOf != 0 && (cached || targets.stream().anyMatch(target -> target.mode() != Mode.SHARED))) {
+                throw new IllegalArgumentException("the copy of lease " + copyOf + " on " + targets
+                        + " must be shared, and can't be cached; adopt an exclusive lease instead");
+            }
+        }
+
+        /** A request for an ordinary lease. */
+        public Acquire(String namespace, List<Target> targets, long ttlMillis, long waitMillis, String label) {
+            this(namespace, targets, ttlMillis, waitMillis, label, false, 0);
+        }
+
+        private static void checkCaching(List<Target> targets, long ttlMillis) {
+            if (targets.get(0).isClaim()) {
+                throw new IllegalArgumentException("the claim of " + targets + " can't be cached; only locks can");
+            }
+            if (ttlMillis != 0) {
+                throw new IllegalArgumentException(
+                        "the lease on " + targets + " is cached and has a ttl, but the cluster"
+                                + " does not know when a use of a cached lease begins; remove ttl or cached");
+            }
         }
 
         private static void checkTogether(List<Target> targets) {
@@ -55,6 +94,9 @@ public sealed interface LeaseCommand extends Command {
 
         @Override
         public int minLevel() {
+            if (cached || copyOf != 0) {
+                return FeatureLevel.TWELFTH;
+            }
             return isClaim() ? FeatureLevel.SEMAPHORE_POOLS : FeatureLevel.FIRST;
         }
 
@@ -77,6 +119,28 @@ public sealed interface LeaseCommand extends Command {
             if (ttlMillis != 0) {
                 Rules.between("lease ttl in milliseconds", ttlMillis, TTL_MILLIS_MIN, TTL_MILLIS_MAX);
             }
+        }
+    }
+
+    /**
+     * Turns a cached lease into an ordinary lease of the request's owner, with the same id and token. A request without an
+     * owner leaves the owner as it is. Fails with LEASE_LOST if the lease has ended.
+     *
+     * @param lease the sequence of the lease
+     */
+    record Adopt(long lease) implements LeaseCommand {
+        public Adopt {
+            Rules.between("lease", lease, 1, Long.MAX_VALUE);
+        }
+
+        @Override
+        public int minLevel() {
+            return FeatureLevel.TWELFTH;
+        }
+
+        @Override
+        public boolean isPriority() {
+            return true;
         }
     }
 

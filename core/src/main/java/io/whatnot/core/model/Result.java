@@ -189,12 +189,19 @@ public sealed interface Result {
      * @param token its fencing token
      * @param deadlineMillis the deadline, in cluster time; 0 if the lease ends with its session
      * @param pool for a claim, the pool that serves it; otherwise null
+     * @param caching whether the client may keep the lease between uses
      */
     record Granted(
             LeaseId id,
             Token token,
             long deadlineMillis,
-            @Nullable AbsolutePath pool) implements Result {
+            @Nullable AbsolutePath pool,
+            Caching caching) implements Result {
+        /** Creates the result for a lock or claim that is not cached. */
+        public Granted(LeaseId id, Token token, long deadlineMillis, @Nullable AbsolutePath pool) {
+            this(id, token, deadlineMillis, pool, Caching.NONE);
+        }
+
         /** Creates the result for a granted lock. */
         public Granted(LeaseId id, Token token, long deadlineMillis) {
             this(id, token, deadlineMillis, null);

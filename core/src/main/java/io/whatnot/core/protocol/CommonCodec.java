@@ -3,6 +3,7 @@ package io.whatnot.core.protocol;
 import com.google.protobuf.ByteString;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Actor;
+import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.Mode;
@@ -68,6 +69,25 @@ public final class CommonCodec {
             case MODE_EXCLUSIVE -> Mode.EXCLUSIVE;
             case MODE_SHARED -> Mode.SHARED;
             case UNRECOGNIZED -> throw new UnsupportedException("unknown mode; there are EXCLUSIVE and SHARED");
+        };
+    }
+
+    /** The message of a lease's caching. */
+    public static V1.Caching encode(Caching caching) {
+        return switch (caching) {
+            case NONE -> V1.Caching.CACHING_NONE;
+            case CACHED -> V1.Caching.CACHING_CACHED;
+            case RECALLED -> V1.Caching.CACHING_RECALLED;
+        };
+    }
+
+    /** The caching in a message. */
+    public static Caching decode(V1.Caching caching) {
+        return switch (caching) {
+            case CACHING_NONE -> Caching.NONE;
+            case CACHING_CACHED -> Caching.CACHED;
+            case CACHING_RECALLED -> Caching.RECALLED;
+            case UNRECOGNIZED -> throw new UnsupportedException("unknown caching; there are NONE, CACHED and RECALLED");
         };
     }
 

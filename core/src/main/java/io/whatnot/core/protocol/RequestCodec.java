@@ -71,11 +71,15 @@ public final class RequestCodec {
                     .setNamespace(acquire.namespace())
                     .setTtl(acquire.ttlMillis())
                     .setWait(acquire.waitMillis())
-                    .setLabel(acquire.label());
+                    .setLabel(acquire.label())
+                    .setCached(acquire.cached())
+                    .setCopyOf(acquire.copyOf());
             acquire.targets().forEach(target -> body.addTargets(CommonCodec.encode(target)));
             message.setAcquire(body);
         } else if (command instanceof LeaseCommand.Renew renew) {
             message.setRenew(V1.Renew.newBuilder().setLease(renew.lease()).setTtl(renew.ttlMillis()));
+        } else if (command instanceof LeaseCommand.Adopt adopt) {
+            message.setAdopt(V1.Adopt.newBuilder().setLease(adopt.lease()));
         } else if (command instanceof LeaseCommand.Release release) {
             message.setRelease(V1.Release.newBuilder().setLease(release.lease()));
         } else if (command instanceof LeaseCommand.Cancel cancel) {
@@ -361,12 +365,15 @@ public final class RequestCodec {
                         targets(acquire.getTargetsList()),
                         acquire.getTtl(),
                         acquire.getWait(),
-                        acquire.getLabel());
+                        acquire.getLabel(),
+                        acquire.getCached(),
+                        acquire.getCopyOf());
             }
             case RENEW -> {
                 V1.Renew renew = known(message.getRenew());
                 yield new LeaseCommand.Renew(renew.getLease(), renew.getTtl());
             }
+            case ADOPT -> new LeaseCommand.Adopt(known(message.getAdopt()).getLease());
             case RELEASE -> new LeaseCommand.Release(known(message.getRelease()).getLease());
             case CANCEL -> new LeaseCommand.Cancel(known(message.getCancel()).getRequest());
             case CREATE_POOL -> {

@@ -32,6 +32,7 @@ public final class ResultCodec {
                     .setSequence(granted.id().sequence())
                     .setToken(granted.token().value())
                     .setDeadline(granted.deadlineMillis())
+                    .setCaching(CommonCodec.encode(granted.caching()))
                     .setPool(pool == null ? "" : pool.toString()));
         } else if (result instanceof Result.Queued queued) {
             V1.Queued.Builder body = V1.Queued.newBuilder()
@@ -256,6 +257,7 @@ public final class ResultCodec {
                 .setLabel(blocker.label())
                 .setSince(blocker.sinceMillis())
                 .setRemaining(blocker.remainingMillis())
+                .setCaching(CommonCodec.encode(blocker.caching()))
                 .build();
     }
 
@@ -307,7 +309,8 @@ public final class ResultCodec {
                         new LeaseId(granted.getSession(), granted.getSequence()),
                         new Token(granted.getToken()),
                         granted.getDeadline(),
-                        granted.getPool().isEmpty() ? null : AbsolutePath.parse(granted.getPool()));
+                        granted.getPool().isEmpty() ? null : AbsolutePath.parse(granted.getPool()),
+                        CommonCodec.decode(granted.getCaching()));
             }
             case QUEUED -> {
                 V1.Queued queued = message.getQueued();
@@ -491,7 +494,8 @@ public final class ResultCodec {
                 blocker.getOwner(),
                 blocker.getLabel(),
                 blocker.getSince(),
-                blocker.getRemaining());
+                blocker.getRemaining(),
+                CommonCodec.decode(blocker.getCaching()));
     }
 
     /** The error codes, indexed by number. A test checks that the numbers start at 1 and have no gaps. */

@@ -190,6 +190,7 @@ public final class AccessRules {
             boolean needsNoRight = command instanceof SessionCommand.Heartbeat
                     || command instanceof SessionCommand.Close
                     || command instanceof LeaseCommand.Renew
+                    || command instanceof LeaseCommand.Adopt
                     || command instanceof LeaseCommand.Release
                     || command instanceof LeaseCommand.Cancel
                     || command instanceof Transaction; // each of its operations is checked

@@ -77,7 +77,7 @@ final class ElementCommands {
         AbsolutePath path = register.path();
         Elements.Placed closest = state.elements.closest(namespace, path);
         List<AbsolutePath> missing = Elements.missing(closest.path(), path);
-        Refused refused = refuseWrite(state, request, register, path, closest, missing);
+        Refused refused = refuseWrite(step, request, register, path, closest, missing);
         if (refused != null) {
             return refused;
         }
@@ -94,7 +94,7 @@ final class ElementCommands {
         Elements.Placed closest = state.elements.closest(namespace, path);
         List<AbsolutePath> missing = Elements.missing(closest.path(), path);
         if (refused == null) {
-            refused = refuseWrite(state, request, unique, path, closest, missing);
+            refused = refuseWrite(step, request, unique, path, closest, missing);
         }
         if (refused != null) {
             return refused;
@@ -126,7 +126,7 @@ final class ElementCommands {
         }
         Elements.Placed closest = state.elements.closest(namespace, path);
         List<AbsolutePath> missing = Elements.missing(closest.path(), path);
-        Refused refused = refuseWrite(state, request, put, path, closest, missing);
+        Refused refused = refuseWrite(step, request, put, path, closest, missing);
         if (refused == null) {
             refused = state.elements.refuseUnless(put.condition(), namespace, path);
         }
@@ -186,7 +186,7 @@ final class ElementCommands {
         String namespace = delete.namespace();
         AbsolutePath path = delete.path();
         Target target = new Target(path, delete.recursive() ? Scope.PREFIX : Scope.ELEMENT, Mode.EXCLUSIVE);
-        Refused refused = LockGuard.refuseMutation(state, request, namespace, delete.lease(), List.of(target));
+        Refused refused = LockGuard.refuseMutation(step, request, namespace, delete.lease(), List.of(target));
         if (refused != null) {
             return refused;
         }
@@ -213,15 +213,16 @@ final class ElementCommands {
     }
 
     private static @Nullable Refused refuseWrite(
-            State state,
+            Step step,
             Request request,
             ElementCommand command,
             AbsolutePath path,
             Elements.Placed closest,
             List<AbsolutePath> missing) {
+        State state = step.state;
         String namespace = command.namespace();
         Refused refused = LockGuard.refuseMutation(
-                state, request, namespace, command.lease(), LockGuard.elementTargets(path, missing));
+                step, request, namespace, command.lease(), LockGuard.elementTargets(path, missing));
         if (refused == null && !missing.isEmpty()) {
             refused = Elements.refuseBelowPassing(closest, path);
         }

@@ -294,7 +294,8 @@ public final class ImageReader {
                 message.getTtl(),
                 message.getDeadline(),
                 message.getSince(),
-                message.getLabel());
+                message.getLabel(),
+                CommonCodec.decode(message.getCaching()));
         state.locks.grant(lease);
         state.sessions.own(lease.id(), lease.targets().size());
         if (lease.ttlMillis() != 0) {
@@ -312,7 +313,8 @@ public final class ImageReader {
                 message.getTtl(),
                 message.getSince(),
                 message.getDeadline(),
-                message.getLabel());
+                message.getLabel(),
+                message.getCached());
         state.locks.restore(waiting);
         state.sessions.own(waiting.id(), waiting.targets().size());
         state.addDeadline(Leases.deadlineOf(waiting));

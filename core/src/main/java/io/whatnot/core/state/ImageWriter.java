@@ -230,6 +230,7 @@ public final class ImageWriter {
                 .setDeadline(lease.deadlineMillis())
                 .setSince(lease.sinceMillis())
                 .setLabel(lease.label())
+                .setCaching(CommonCodec.encode(lease.caching()))
                 .build();
     }
 
@@ -246,6 +247,7 @@ public final class ImageWriter {
                 .setSince(waiting.sinceMillis())
                 .setDeadline(waiting.deadlineMillis())
                 .setLabel(waiting.label())
+                .setCached(waiting.cached())
                 .build();
     }
 

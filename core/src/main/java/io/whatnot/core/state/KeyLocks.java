@@ -23,16 +23,16 @@ final class KeyLocks {
 
     /** Refuses operations that would change a locked key; null if they would not, or if the budget is spent. */
     static @Nullable Refused refuse(
-            State state, Request request, KeySpace space, List<KeyOperation> operations, KeyBudget budget) {
-        if (!state.locks.isAnyHeldIn(space.name())) {
+            Step step, Request request, KeySpace space, List<KeyOperation> operations, KeyBudget budget) {
+        if (!step.state.locks.isAnyHeldIn(space.name())) {
             return null;
         }
         for (KeyOperation operation : operations) {
             Refused refused = null;
             if (operation instanceof KeyOperation.Put put) {
-                refused = refuseChange(state, request, space, put.key());
+                refused = refuseChange(step, request, space, put.key());
             } else if (operation instanceof KeyOperation.Delete delete) {
-                refused = refuseDelete(state, request, space, delete.range(), budget);
+                refused = refuseDelete(step, request, space, delete.range(), budget);
             }
             if (refused != null) {
                 return refused;
@@ -42,13 +42,13 @@ final class KeyLocks {
     }
 
     private static @Nullable Refused refuseDelete(
-            State state, Request request, KeySpace space, KeyRange range, KeyBudget budget) {
+            Step step, Request request, KeySpace space, KeyRange range, KeyBudget budget) {
         Target all = new Target(KeyPaths.containing(range), Scope.PREFIX, Mode.EXCLUSIVE);
-        if (!state.locks.isHeldAgainst(space.name(), List.of(all), Owner.of(request))) {
+        if (!step.state.locks.isHeldAgainst(space.name(), List.of(all), Owner.of(request))) {
             return null;
         }
         for (Iterator<KeyRecord> records = space.records(range); records.hasNext() && budget.look(); ) {
-            Refused refused = refuseChange(state, request, space, records.next().key());
+            Refused refused = refuseChange(step, request, space, records.next().key());
             if (refused != null) {
                 return refused;
             }
@@ -56,8 +56,8 @@ final class KeyLocks {
         return null;
     }
 
-    private static @Nullable Refused refuseChange(State state, Request request, KeySpace space, Key key) {
+    private static @Nullable Refused refuseChange(Step step, Request request, KeySpace space, Key key) {
         return LockGuard.refuseMutation(
-                state, request, space.name(), 0, LockGuard.elementTargets(KeyPaths.deciding(key), List.of()));
+                step, request, space.name(), 0, LockGuard.elementTargets(KeyPaths.deciding(key), List.of()));
     }
 }

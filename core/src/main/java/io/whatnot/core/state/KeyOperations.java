@@ -32,7 +32,7 @@ final class KeyOperations {
         State state = step.state;
         KeyBudget budget = KeyBudget.ofWrite(space);
         KeyPlan plan = new KeyPlan(space, write.operation(), budget);
-        Result refused = refuse(state, request, space, plan, budget);
+        Result refused = refuse(step, request, space, plan, budget);
         if (refused != null) {
             return refused;
         }
@@ -49,8 +49,8 @@ final class KeyOperations {
         return spent != null ? spent : new Result.Keyed(state.revision, result);
     }
 
-    private static @Nullable Result refuse(
-            State state, Request request, KeySpace space, KeyPlan plan, KeyBudget budget) {
+    private static @Nullable Result refuse(Step step, Request request, KeySpace space, KeyPlan plan, KeyBudget budget) {
+        State state = step.state;
         Refused spent = budget.refusal();
         if (spent != null) {
             return spent;
@@ -60,7 +60,7 @@ final class KeyOperations {
         if (problem != null) {
             return new Result.Keyed(state.revision, problem);
         }
-        Refused locked = KeyLocks.refuse(state, request, space, plan.chosen(), budget);
+        Refused locked = KeyLocks.refuse(step, request, space, plan.chosen(), budget);
         return locked != null ? locked : budget.refusal();
     }
 

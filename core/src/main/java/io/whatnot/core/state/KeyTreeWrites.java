@@ -30,7 +30,7 @@ final class KeyTreeWrites {
     static Result execute(Step step, Request request, KeySpace space, ElementCommand command, Target changed) {
         Refused refused = refuseUnsupported(command);
         if (refused == null) {
-            refused = LockGuard.refuseMutation(step.state, request, space.name(), command.lease(), List.of(changed));
+            refused = LockGuard.refuseMutation(step, request, space.name(), command.lease(), List.of(changed));
         }
         if (refused != null) {
             return refused;

@@ -17,7 +17,7 @@ import io.whatnot.core.state.lock.Owner;
 import io.whatnot.core.state.lock.WaitingRequest;
 import java.util.List;
 
-/** Acquires, renews and releases leases, and cancels requests for them. */
+/** Acquires, renews, adopts and releases leases, and cancels requests for them. */
 final class LeaseCommands {
     private LeaseCommands() {}
 
@@ -27,6 +27,9 @@ final class LeaseCommands {
         }
         if (command instanceof LeaseCommand.Renew renew) {
             return renew(step, request, renew);
+        }
+        if (command instanceof LeaseCommand.Adopt adopt) {
+            return Recalls.adopt(step, request, adopt);
         }
         if (command instanceof LeaseCommand.Release release) {
             return release(step, request, release);
@@ -71,13 +74,18 @@ final class LeaseCommands {
                 acquire.ttlMillis(),
                 step.now(),
                 step.now() + acquire.waitMillis(),
-                acquire.label());
+                acquire.label(),
+                acquire.cached());
+        if (acquire.copyOf() != 0) {
+            return Recalls.copy(step, asked, acquire.copyOf());
+        }
         if (!state.locks.mustWait(asked)) {
             state.sessions.own(asked.id(), asked.targets().size());
             Namespaces.createIfMissing(step, acquire.namespace());
             return Leases.grant(step, asked);
         }
         if (acquire.waitMillis() == 0) {
+            Recalls.recallAgainst(step, asked.namespace(), asked.targets(), owner);
             return new Refused(
                     ErrorCode.LOCK_TIMEOUT,
                     asked.targets() + " can't be granted now, and the request does not wait",
@@ -116,6 +124,7 @@ final class LeaseCommands {
         state.sessions.own(waiting.id(), waiting.targets().size());
         state.addDeadline(Leases.deadlineOf(waiting));
         state.noteActivity(waiting.namespace(), waiting.targets());
+        Recalls.recallAgainst(step, waiting.namespace(), waiting.targets(), waiting.owner());
         Result queued = Leases.queued(state, waiting);
         Leases.grantAll(step, state.locks.grantsAfter(waiting));
         return queued;

@@ -1,6 +1,7 @@
 package io.whatnot.core.state;
 
 import io.whatnot.core.model.Actor;
+import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.Change;
 import io.whatnot.core.model.ErrorCode;
@@ -133,20 +134,29 @@ final class Leases {
     /** Turns a grantable request into a lease. The caller has already counted its targets for the session. */
     static Result grant(Step step, WaitingRequest request) {
         State state = step.state;
+        if (Recalls.mayBeCached(state, request)) {
+            return grant(step, request, Owner.ofCached(request.id()), Caching.CACHED, step.revision());
+        }
         // An owner without a label sends only one request, so it holds nothing yet.
         long token = request.owner().label().isEmpty()
                 ? 0
                 : state.locks.coveringToken(request.namespace(), request.targets(), request.owner());
+        return grant(step, request, request.owner(), Caching.NONE, token != 0 ? token : step.revision());
+    }
+
+    static Result grant(Step step, WaitingRequest request, Owner owner, Caching caching, long token) {
+        State state = step.state;
         Lease lease = new Lease(
                 request.id(),
                 request.namespace(),
                 request.targets(),
-                request.owner(),
-                token != 0 ? token : step.revision(),
+                owner,
+                token,
                 request.ttlMillis(),
                 request.ttlMillis() == 0 ? 0 : step.now() + request.ttlMillis(),
                 step.now(),
-                request.label());
+                request.label(),
+                caching);
         state.locks.grant(lease);
         if (lease.ttlMillis() != 0) {
             state.addDeadline(deadlineOf(lease));
@@ -294,12 +304,13 @@ final class Leases {
         return freed;
     }
 
-    private static Result granted(Lease lease) {
+    static Result granted(Lease lease) {
         return new Result.Granted(
                 lease.id(),
                 new Token(lease.token()),
                 lease.deadlineMillis(),
-                lease.targets().get(0).pool());
+                lease.targets().get(0).pool(),
+                lease.caching());
     }
 
     static Result queued(State state, WaitingRequest waiting) {

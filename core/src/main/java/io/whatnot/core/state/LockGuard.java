@@ -1,6 +1,7 @@
 package io.whatnot.core.state;
 
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Mode;
@@ -18,14 +19,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Protects elements from changes that the locks of others forbid. */
 final class LockGuard {
+    private static final String RECALLED = ". The lease is cached and has been recalled, so try again";
+
     private LockGuard() {}
 
     /**
      * Refuses a change if another owner's lock forbids it, or if the lease it names has ended or does not cover it. The
-     * change counts as a momentary EXCLUSIVE request on all targets. The first target is the command's own path.
+     * change counts as a momentary EXCLUSIVE request on all targets. The first target is the command's own path. A refusal
+     * recalls the cached leases that are in the way.
      */
     static @Nullable Refused refuseMutation(
-            State state, Request request, String namespace, long leaseSequence, List<Target> targets) {
+            Step step, Request request, String namespace, long leaseSequence, List<Target> targets) {
+        State state = step.state;
         Owner owner = Owner.of(request);
         if (leaseSequence != 0) {
             LeaseId id = new LeaseId(request.session(), leaseSequence);
@@ -44,6 +49,7 @@ final class LockGuard {
         if (!state.locks.isHeldAgainst(namespace, targets, owner)) {
             return null;
         }
+        Recalls.recallAgainst(step, namespace, targets, owner);
         WaitingRequest asked = new WaitingRequest(
                 0, new LeaseId(request.session(), request.sequence()), namespace, targets, owner, 0, 0, 0, "");
         Detail.Blocked blocked = new Detail.Blocked(0, Views.blockers(state, asked, Views.BLOCKERS_SHOWN));
@@ -54,7 +60,8 @@ final class LockGuard {
                                 .findFirst()
                                 .map(by -> ": " + by.holder() + " has held " + by.target() + " for "
                                         + (state.timeMillis - by.sinceMillis()) / 1_000 + " s"
-                                        + (by.label().isEmpty() ? "" : ", labelled \"" + by.label() + "\""))
+                                        + (by.label().isEmpty() ? "" : ", labelled \"" + by.label() + "\"")
+                                        + (by.caching() == Caching.NONE ? "" : RECALLED))
                                 .orElse(""),
                 blocked);
     }

@@ -9,8 +9,10 @@ import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Detail;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.Target;
 import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.lock.LockTrace;
+import io.whatnot.core.state.lock.Owner;
 import java.util.List;
 
 /** Creates namespaces, and drops them unless another session holds a lock in them. */
@@ -66,6 +68,7 @@ final class NamespaceCommands {
         Lease anothers =
                 state.locks.leaseOfAnother(namespace, request.session()).orElse(null);
         if (anothers != null) {
+            Recalls.recallAgainst(step, namespace, List.of(Target.prefix("/")), Owner.of(request));
             return new Refused(
                     ErrorCode.LOCKED,
                     "namespace " + namespace + " can't be dropped: "

@@ -31,7 +31,7 @@ final class PoolCommands {
         State state = step.state;
         Pools.Place place = new Pools.Place(command.namespace(), command.path());
         Pools.Pool pool = state.locks.pools().at(place);
-        Refused refused = refuse(state, request, command, pool);
+        Refused refused = refuse(step, request, command, pool);
         if (refused != null) {
             return refused;
         }
@@ -54,7 +54,8 @@ final class PoolCommands {
 
     /** Changing a pool counts as changing all paths that it serves, before or after the change. */
     private static @Nullable Refused refuse(
-            State state, Request request, PoolCommand command, Pools.@Nullable Pool pool) {
+            Step step, Request request, PoolCommand command, Pools.@Nullable Pool pool) {
+        State state = step.state;
         String namespace = command.namespace();
         boolean below =
                 (pool != null && pool.prefix()) || (command instanceof PoolCommand.Create create && create.prefix());
@@ -68,7 +69,7 @@ final class PoolCommands {
                 : Namespaces.noSuch(namespace);
         return refused != null
                 ? refused
-                : LockGuard.refuseMutation(state, request, namespace, command.lease(), List.of(target));
+                : LockGuard.refuseMutation(step, request, namespace, command.lease(), List.of(target));
     }
 
     private static Result create(Step step, PoolCommand.Create create, Pools.Place place, Pools.@Nullable Pool before) {

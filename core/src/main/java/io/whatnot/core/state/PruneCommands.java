@@ -44,7 +44,7 @@ final class PruneCommands {
             refused = Namespaces.refuseUse(state, namespace);
         }
         if (refused == null) {
-            refused = LockGuard.refuseMutation(state, request, namespace, set.lease(), List.of(target(set)));
+            refused = LockGuard.refuseMutation(step, request, namespace, set.lease(), List.of(target(set)));
         }
         Policy before = state.policies.at(namespace, set.path());
         if (refused == null && before == null) {
@@ -79,7 +79,7 @@ final class PruneCommands {
             refused = Namespaces.noSuch(namespace);
         }
         if (refused == null) {
-            refused = LockGuard.refuseMutation(state, request, namespace, remove.lease(), List.of(target(remove)));
+            refused = LockGuard.refuseMutation(step, request, namespace, remove.lease(), List.of(target(remove)));
         }
         if (refused != null) {
             return refused;

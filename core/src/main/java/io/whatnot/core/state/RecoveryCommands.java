@@ -204,6 +204,9 @@ final class RecoveryCommands {
             state.noteReclaimed(id, true);
             lease = Leases.renewed(state, lease, lease.ttlMillis());
         }
+        if (state.level() >= FeatureLevel.TWELFTH && lease.hasOwnOwner()) {
+            Recalls.adopt(step, lease, held.owner()); // its recall or its adoption may have been lost
+        }
         return new Result.ReclaimedLease(id.sequence(), true, lease.deadlineMillis());
     }
 

@@ -30,6 +30,8 @@ final class Step {
     private Cause keyCause = Cause.EXPIRED;
 
     private Actor keyActor = Actor.CLUSTER;
+    /** Most steps recall nothing, so the list is made when it is needed. */
+    private @Nullable List<LeaseId> recalled;
 
     Step(State state, Output output) {
         this.state = state;
@@ -246,6 +248,18 @@ final class Step {
 
     void push(LeaseId id, Result result) {
         output.pushes.add(new Applied.Push(id, result));
+    }
+
+    void recalled(LeaseId lease) {
+        if (recalled == null) {
+            recalled = new ArrayList<>();
+        }
+        recalled.add(lease);
+    }
+
+    /** The cached leases that this step has recalled. */
+    List<LeaseId> recalled() {
+        return recalled == null ? List.of() : recalled;
     }
 
     void dropped(String namespace) {

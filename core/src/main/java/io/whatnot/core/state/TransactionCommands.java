@@ -48,6 +48,7 @@ final class TransactionCommands {
         refused = carryOut(attempt, request, transaction.namespace(), operations, results);
         if (refused != null) {
             step.revertTo(mark);
+            attempt.recalled().forEach(lease -> Recalls.recall(step, lease)); // the one effect of a refusal
             return refused;
         }
         step.keep(attempt);

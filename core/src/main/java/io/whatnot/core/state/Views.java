@@ -2,6 +2,7 @@ package io.whatnot.core.state;
 
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.Blocker;
+import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Target;
@@ -112,6 +113,7 @@ final class Views {
             String label,
             long sinceMillis,
             long endsMillis) {
+        Lease lease = obstacle.lease();
         return new Blocker(
                 id,
                 waiting,
@@ -120,7 +122,8 @@ final class Views {
                 owner.label(),
                 label,
                 sinceMillis,
-                Math.max(0, endsMillis - state.timeMillis)); // the deadline may have passed but not fired yet
+                Math.max(0, endsMillis - state.timeMillis), // the deadline may have passed but not fired yet
+                lease == null ? Caching.NONE : lease.caching());
     }
 
     /** The namespace of a lease or waiting request; null if there is none with this id. */

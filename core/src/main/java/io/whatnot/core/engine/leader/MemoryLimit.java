@@ -218,6 +218,7 @@ public final class MemoryLimit {
                 || command instanceof SessionCommand.Close
                 || command instanceof SessionCommand.Reclaim
                 || command instanceof LeaseCommand.Renew
+                || command instanceof LeaseCommand.Adopt
                 || command instanceof LeaseCommand.Release
                 || command instanceof LeaseCommand.Cancel
                 || command instanceof NamespaceCommand.Drop

@@ -31,6 +31,11 @@ public final class Contention {
         return locks.waitingAt(heads.oldest);
     }
 
+    /** Whether a waiting request conflicts with one of these locks. O(depth). */
+    public boolean isAwaited(String namespace, List<Target> targets) {
+        return targets.stream().anyMatch(target -> Conflicts.isAwaitedAfter(locks.tree(namespace), target, 0));
+    }
+
     /** Up to {@code max} leases of other owners that conflict with a request, or other claims in its pool. */
     public List<Obstacle> holders(WaitingRequest request, int max) {
         if (request.isClaim()) {

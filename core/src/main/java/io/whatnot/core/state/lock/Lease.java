@@ -1,5 +1,6 @@
 package io.whatnot.core.state.lock;
 
+import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Target;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.List;
  * @param deadlineMillis when it ends, in cluster time; 0: with its session
  * @param sinceMillis when it was granted, in cluster time
  * @param label the label that its holder gave it
+ * @param caching whether its holder keeps it between uses
  */
 public record Lease(
         LeaseId id,
@@ -26,7 +28,22 @@ public record Lease(
         long ttlMillis,
         long deadlineMillis,
         long sinceMillis,
-        String label) {
+        String label,
+        Caching caching) {
+    /** An ordinary lease. */
+    public Lease(
+            LeaseId id,
+            String namespace,
+            List<Target> targets,
+            Owner owner,
+            long token,
+            long ttlMillis,
+            long deadlineMillis,
+            long sinceMillis,
+            String label) {
+        this(id, namespace, targets, owner, token, ttlMillis, deadlineMillis, sinceMillis, label, Caching.NONE);
+    }
+
     /** Whether this is a claim on a pool. */
     public boolean isClaim() {
         return targets.get(0).isClaim();
@@ -34,7 +51,17 @@ public record Lease(
 
     /** The same lease with another ttl and deadline. */
     public Lease renewed(long ttlMillis, long deadlineMillis) {
-        return new Lease(id, namespace, targets, owner, token, ttlMillis, deadlineMillis, sinceMillis, label);
+        return new Lease(id, namespace, targets, owner, token, ttlMillis, deadlineMillis, sinceMillis, label, caching);
+    }
+
+    /** The same lease with another owner or caching. */
+    public Lease with(Owner owner, Caching caching) {
+        return new Lease(id, namespace, targets, owner, token, ttlMillis, deadlineMillis, sinceMillis, label, caching);
+    }
+
+    /** Whether it still has the owner that a cached lease gets with its grant. */
+    public boolean hasOwnOwner() {
+        return owner.equals(Owner.ofCached(id));
     }
 
     /** Whether holding this lease implies holding the target. */

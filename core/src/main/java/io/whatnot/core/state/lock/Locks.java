@@ -1,6 +1,7 @@
 package io.whatnot.core.state.lock;
 
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Mode;
 import io.whatnot.core.model.Scope;
@@ -38,6 +39,7 @@ public final class Locks {
 
     private final Edit edit;
     private final Pools pools;
+    private final Recallable recallable;
     private OrderedMap<String, LockNode> trees;
     private OrderedMap<LeaseId, Lease> leases;
     private OrderedMap<String, OrderedMap<LeaseId, Boolean>> byNamespace;
@@ -99,6 +101,7 @@ public final class Locks {
     public Locks(Edit edit) {
         this.edit = edit;
         this.pools = new Pools(edit);
+        this.recallable = new Recallable(edit);
         this.trees = OrderedMap.empty();
         this.leases = OrderedMap.empty();
         this.byNamespace = OrderedMap.empty();
@@ -115,6 +118,7 @@ public final class Locks {
     public Locks(Locks from, Edit edit) {
         this.edit = edit;
         this.pools = new Pools(from.pools, edit);
+        this.recallable = new Recallable(from.recallable, edit);
         this.trees = from.trees;
         this.leases = from.leases;
         this.byNamespace = from.byNamespace;
@@ -141,6 +145,11 @@ public final class Locks {
         return pools;
     }
 
+    /** The cached leases that are not recalled yet. */
+    public Recallable recallable() {
+        return recallable;
+    }
+
     /** Returns a view for looking up the current holders, queues and blockers. */
     public LockTrace trace() {
         return new LockTrace(this);
@@ -159,6 +168,14 @@ public final class Locks {
             bytes += TARGET_BYTES + target.path().length() + (pool == null ? 0 : pool.length());
         }
         return bytes;
+    }
+
+    /** A cached lease is in two trees. */
+    private static long bytes(Lease lease) {
+        long again = lease.caching() == Caching.NONE
+                ? 0
+                : TARGET_BYTES * lease.targets().size();
+        return bytes(lease.targets(), lease.owner(), lease.label()) + again;
     }
 
     /** The lease with the given id, or null. */
@@ -449,7 +466,7 @@ public final class Locks {
         if (leases.size() > before) {
             byNamespace = byNamespace.update(
                     edit, lease.namespace(), here -> (here == null ? NO_LEASES : here).put(edit, lease.id(), true));
-            bytes += bytes(lease.targets(), lease.owner(), lease.label());
+            bytes += bytes(lease);
             hold(lease, false);
             noteHolding(lease.owner());
         }
@@ -463,11 +480,20 @@ public final class Locks {
             OrderedMap<LeaseId, Boolean> left = here == null ? NO_LEASES : here.remove(edit, lease.id());
             return left.isEmpty() ? null : left;
         });
-        bytes -= bytes(lease.targets(), lease.owner(), lease.label());
+        bytes -= bytes(lease);
         noteHolding(lease.owner());
     }
 
+    /** Marks a cached lease as recalled, and returns it. */
+    public Lease recall(Lease lease) {
+        Lease recalled = lease.with(lease.owner(), Caching.RECALLED);
+        recallable.note(lease, true);
+        leases = leases.put(edit, lease.id(), recalled);
+        return recalled;
+    }
+
     private void hold(Lease lease, boolean ends) {
+        recallable.note(lease, ends);
         for (Target target : lease.targets()) {
             if (lease.owner().hasLabel()) {
                 HeldAt held = HeldAt.of(lease, target);

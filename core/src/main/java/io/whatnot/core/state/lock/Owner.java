@@ -1,5 +1,6 @@
 package io.whatnot.core.state.lock;
 
+import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Request;
 
@@ -16,6 +17,11 @@ public record Owner(long session, String label, long sequence) implements Compar
         return request.owner().isEmpty()
                 ? new Owner(request.session(), "", request.sequence())
                 : new Owner(request.session(), request.owner(), 0);
+    }
+
+    /** The owner that a cached lease gets with its grant. */
+    public static Owner ofCached(LeaseId lease) {
+        return new Owner(lease.session(), LeaseCommand.ownerOfCached(lease), 0);
     }
 
     /** Whether this owner has a label, and so can send more than one request. */

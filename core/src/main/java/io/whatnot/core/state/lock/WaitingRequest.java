@@ -16,6 +16,7 @@ import java.util.List;
  * @param sinceMillis when it began to wait, in cluster time
  * @param deadlineMillis when it gives up, in cluster time
  * @param label the label that the client gave it
+ * @param cached whether the client wants to keep the lease between uses
  */
 public record WaitingRequest(
         long arrival,
@@ -26,9 +27,24 @@ public record WaitingRequest(
         long ttlMillis,
         long sinceMillis,
         long deadlineMillis,
-        String label) {
+        String label,
+        boolean cached) {
     /** An arrival number greater than that of any queued request. */
     public static final long NOT_ARRIVED = Long.MAX_VALUE >>> 4;
+
+    /** A request for an ordinary lease. */
+    public WaitingRequest(
+            long arrival,
+            LeaseId id,
+            String namespace,
+            List<Target> targets,
+            Owner owner,
+            long ttlMillis,
+            long sinceMillis,
+            long deadlineMillis,
+            String label) {
+        this(arrival, id, namespace, targets, owner, ttlMillis, sinceMillis, deadlineMillis, label, false);
+    }
 
     /** Whether it is for slots of a pool. */
     public boolean isClaim() {
@@ -43,6 +59,6 @@ public record WaitingRequest(
     /** Returns a copy with the given arrival number. */
     public WaitingRequest arrived(long arrival) {
         return new WaitingRequest(
-                arrival, id, namespace, targets, owner, ttlMillis, sinceMillis, deadlineMillis, label);
+                arrival, id, namespace, targets, owner, ttlMillis, sinceMillis, deadlineMillis, label, cached);
     }
 }
