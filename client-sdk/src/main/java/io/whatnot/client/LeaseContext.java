@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * answers. So a client that has lost its connection gives up the lease before the servers do, independent of its wall clock.
  */
 public interface LeaseContext extends AutoCloseable {
-    /** The id of the lease in the cluster. */
+    /**
+     * The id of the lease in the cluster. That of a shared, {@linkplain LeaseRequest#cached cached} lease can change when its owner
+     * waits for another lease.
+     */
     LeaseId id();
 
     /** The paths that it locks. */
@@ -41,6 +44,14 @@ public interface LeaseContext extends AutoCloseable {
      * @throws LeaseLostException if it may end earlier
      */
     void ensureHeld(Duration margin);
+
+    /**
+     * Returns a stamp that is valid while this client holds the lease. For a use of a {@linkplain LeaseRequest#cached cached} lease,
+     * that is also after {@link #close}, until the client gives the lease up.
+     */
+    default LeaseStamp stamp() {
+        return this::isHeld;
+    }
 
     /**
      * Extends a lease with a ttl: the ttl starts again now. Does nothing for a lease without a ttl.

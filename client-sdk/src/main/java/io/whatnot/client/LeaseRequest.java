@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A request for a lease. Immutable: methods that set an option return a new request. Each call that acquires sends one request. */
+/** A request for a lease. Immutable: methods that set an option return a new request. */
 public interface LeaseRequest {
     /**
      * Also locks everything below the path, including elements that do not exist yet. With several targets, this applies to all
@@ -23,6 +23,23 @@ public interface LeaseRequest {
      * targets, this applies to all of them.
      */
     LeaseRequest shared();
+
+    /**
+     * Lets the client keep the lease after it is closed, and give it to the next request for the same targets without asking the
+     * cluster. The cluster recalls the lease when another owner needs it. Each call still gets its own {@link LeaseContext}, a
+     * <i>use</i>, which excludes other owners as a lease does.
+     *
+     * <ul>
+     * <li>All uses of a lease have its token, its id, and the label of the first. Watchers see no events for uses.
+     * <li>If this client crashes, its idle leases block others until its session ends.
+     * <li>It can't be combined with {@link #ttl}.
+     * <li>A call gets an ordinary lease if others wait for it, if it was recalled again and again, or if the cluster is below
+     * feature level 12.
+     * </ul>
+     */
+    default LeaseRequest cached() {
+        return this; // an ordinary lease keeps every promise of a cached one
+    }
 
     /**
      * The lease ends after this time, from the grant or from the last {@link LeaseContext#renew}: 100 ms to a day. Default: the
@@ -56,7 +73,8 @@ public interface LeaseRequest {
     LeaseContext acquire() throws InterruptedException;
 
     /**
-     * Acquires the lease if it is free, without waiting for other clients.
+     * Acquires the lease if it is free, without waiting for other owners' work. It does wait until another client has given up an
+     * idle {@linkplain #cached cached} lease, at most for the request time-out.
      *
      * @throws WhatnotException if the cluster refused the request for another reason than a conflict, or did not answer
      * @throws InterruptedException if interrupted; the request is cancelled

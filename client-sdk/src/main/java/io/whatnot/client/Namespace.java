@@ -73,6 +73,19 @@ public interface Namespace {
     ReadWriteLock readWriteLock(String path);
 
     /**
+     * Like {@link #lock}, with a {@linkplain LeaseRequest#cached cached} lease: while no other client wants the lock, locking and
+     * unlocking send no request.
+     */
+    default Lock cachedLock(String path) {
+        return lock(path);
+    }
+
+    /** Like {@link #readWriteLock}, with {@linkplain LeaseRequest#cached cached} leases. */
+    default ReadWriteLock cachedReadWriteLock(String path) {
+        return readWriteLock(path);
+    }
+
+    /**
      * The leases and waiting requests that conflict with the path, or with PREFIX with any path at or below it. At most 1,000 of
      * each, or fewer if their paths are long; {@link Result.Locks#more} is true if the list is incomplete.
      */

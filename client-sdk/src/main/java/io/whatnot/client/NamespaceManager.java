@@ -128,6 +128,16 @@ public interface NamespaceManager extends AutoCloseable {
         Builder drift(double drift);
 
         /**
+         * Bounds the {@linkplain LeaseRequest#cached cached} leases that nobody uses.
+         *
+         * @param idleMax how many the client keeps, counted by their targets: 0 to 10,000, default 5,000
+         * @param idleTime how long it keeps one after its last use: 100 ms to a day, default a minute
+         */
+        default Builder cachedLeases(int idleMax, Duration idleTime) {
+            throw Unimplemented.method(this, "cachedLeases");
+        }
+
+        /**
          * Whether the client connects to the leader. If false, it connects only to the given endpoints, whose nodes forward its
          * requests; this takes longer. Default: true.
          */

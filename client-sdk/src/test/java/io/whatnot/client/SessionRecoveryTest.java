@@ -3,6 +3,7 @@ package io.whatnot.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.client.internal.base.ClientOptions;
+import io.whatnot.client.internal.base.IdleLimits;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Result;
@@ -46,7 +47,8 @@ final class SessionRecoveryTest {
                 told::add,
                 told::add,
                 LoggerFactory::getLogger,
-                Tracing.NONE));
+                Tracing.NONE,
+                IdleLimits.DEFAULT));
     }
 
     private LeaseContext lock(NamespaceManager client) {

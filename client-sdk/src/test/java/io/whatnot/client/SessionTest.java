@@ -124,7 +124,8 @@ final class SessionTest {
                     shop.get(0).putAsync("/members/1", Value.of("1"), Put.with().ephemeral());
                 },
                 usual.loggers(),
-                usual.tracing()));
+                usual.tracing(),
+                usual.idleLimits()));
         shop.add(member.namespace("shop"));
         long session = shop.get(0).lease("/x").acquireAsync().join().id().session();
         shop.get(0)

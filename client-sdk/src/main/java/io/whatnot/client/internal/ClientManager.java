@@ -118,7 +118,7 @@ public final class ClientManager implements NamespaceManager {
         this.view = new ClusterView(context, begin);
         this.leases = new LeaseKeeper(context, wire, view, wallClock);
         this.keeper = leases.sessions();
-        this.requests = new Requests(keeper, view);
+        this.requests = new Requests(keeper, leases.uses(), view);
         this.watches = new WatchStream(context, wire, view, listeners, requests::newestSeen);
         this.onNamespace = onNamespace;
         this.ownNamespaces = ownNamespaces;

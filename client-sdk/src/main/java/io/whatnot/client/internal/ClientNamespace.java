@@ -131,12 +131,26 @@ final class ClientNamespace implements Namespace {
 
     @Override
     public Lock lock(String path) {
-        return new LeaseLock(lease(path), holdings, context.scheduler());
+        return lock(lease(path));
+    }
+
+    @Override
+    public Lock cachedLock(String path) {
+        return lock(lease(path).cached());
+    }
+
+    private Lock lock(ClientLeaseRequest request) {
+        return new LeaseLock(request, holdings, context.scheduler());
     }
 
     @Override
     public ReadWriteLock readWriteLock(String path) {
-        return new LeaseReadWriteLock(new LeaseLock(lease(path).shared(), holdings, context.scheduler()), lock(path));
+        return new LeaseReadWriteLock(lock(lease(path).shared()), lock(path));
+    }
+
+    @Override
+    public ReadWriteLock cachedReadWriteLock(String path) {
+        return new LeaseReadWriteLock(lock(lease(path).shared().cached()), cachedLock(path));
     }
 
     @Override

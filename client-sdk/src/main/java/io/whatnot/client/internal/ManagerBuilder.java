@@ -10,6 +10,7 @@ import io.whatnot.client.Recovered;
 import io.whatnot.client.Tls;
 import io.whatnot.client.internal.base.ClientOptions;
 import io.whatnot.client.internal.base.Durations;
+import io.whatnot.client.internal.base.IdleLimits;
 import io.whatnot.client.internal.callback.CallbackExecutor;
 import io.whatnot.client.internal.embedded.ClusterOptions;
 import io.whatnot.client.internal.embedded.DeclaredState;
@@ -60,6 +61,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     private Duration sessionTtl = Duration.ofSeconds(10);
     private Duration requestTimeout = Duration.ofSeconds(30);
     private double drift = 0.01;
+    private IdleLimits idleLimits = IdleLimits.DEFAULT;
     private boolean followLeader = true;
     private Function<Class<?>, Logger> loggers = LoggerFactory::getLogger;
     private Tracing tracing = Tracing.NONE;
@@ -105,6 +107,12 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
             throw new IllegalArgumentException("drift is " + drift + ", but must be at least 0 and below 1");
         }
         this.drift = drift;
+        return this;
+    }
+
+    @Override
+    public NamespaceManager.Builder cachedLeases(int idleMax, Duration idleTime) {
+        this.idleLimits = new IdleLimits(idleMax, Durations.millis(idleTime));
         return this;
     }
 
@@ -383,7 +391,8 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
                 recovered,
                 onSessionLost,
                 loggers,
-                tracing);
+                tracing,
+                idleLimits);
     }
 
     private static ClientManager build(

@@ -5,6 +5,7 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Op;
 import io.whatnot.client.Recovered;
 import io.whatnot.client.internal.base.ClientOptions;
+import io.whatnot.client.internal.base.IdleLimits;
 import io.whatnot.client.internal.session.NamedLeases;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.Query;
@@ -69,7 +70,25 @@ public final class Simulated {
                 onRecovered,
                 reason -> {},
                 LoggerFactory::getLogger,
-                Tracing.NONE);
+                Tracing.NONE,
+                IdleLimits.DEFAULT);
+    }
+
+    /** The same options with other bounds for idle cached leases. */
+    public static ClientOptions withIdleLimits(ClientOptions options, int targetsMax, long millis) {
+        return new ClientOptions(
+                options.endpoints(),
+                options.name(),
+                options.cluster(),
+                options.sessionTtlMillis(),
+                options.requestMillis(),
+                options.drift(),
+                options.followLeader(),
+                options.onRecovered(),
+                options.onSessionLost(),
+                options.loggers(),
+                options.tracing(),
+                new IdleLimits(targetsMax, millis));
     }
 
     /** A client that begins at the first of its endpoints; it has no thread that the test did not give it. */

@@ -1,6 +1,7 @@
 package io.whatnot.client.simulation;
 
 import io.whatnot.client.internal.base.ClientOptions;
+import io.whatnot.client.internal.base.IdleLimits;
 import io.whatnot.core.model.Tracing;
 import io.whatnot.core.testing.simulation.SimulatedCluster;
 import io.whatnot.core.testing.simulation.Simulation;
@@ -56,7 +57,8 @@ final class ClientLog extends LegacyAbstractLogger {
                 recovered -> {},
                 reason -> {},
                 of -> log,
-                Tracing.NONE);
+                Tracing.NONE,
+                IdleLimits.DEFAULT);
     }
 
     @Override

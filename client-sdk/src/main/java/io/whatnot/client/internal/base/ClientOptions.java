@@ -24,6 +24,7 @@ import org.slf4j.Logger;
  * @param onSessionLost called when the session ends before the client is closed
  * @param loggers the logger of each of its classes
  * @param tracing traces its requests
+ * @param idleLimits bounds the cached leases that nobody uses
  */
 public record ClientOptions(
         List<String> endpoints,
@@ -36,7 +37,8 @@ public record ClientOptions(
         Consumer<Recovered> onRecovered,
         Consumer<LossReason> onSessionLost,
         Function<Class<?>, Logger> loggers,
-        Tracing tracing) {
+        Tracing tracing,
+        IdleLimits idleLimits) {
     private static final long REQUEST_MILLIS_MAX = 24L * 3600 * 1000;
 
     public ClientOptions {

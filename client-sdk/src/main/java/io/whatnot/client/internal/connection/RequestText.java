@@ -74,6 +74,8 @@ public final class RequestText {
                     + " in " + acquire.namespace();
         } else if (command instanceof LeaseCommand.Renew renew) {
             return "renew lease " + renew.lease();
+        } else if (command instanceof LeaseCommand.Adopt adopt) {
+            return "report that cached lease " + adopt.lease() + " is in use";
         } else if (command instanceof LeaseCommand.Release release) {
             return "release lease " + release.lease();
         }

@@ -1,10 +1,8 @@
 package io.whatnot.client.internal.lease;
 
 import io.whatnot.client.LeaseContext;
-import io.whatnot.client.LeaseLostException;
 import io.whatnot.client.LossReason;
 import io.whatnot.client.WhatnotException;
-import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.base.RestartableTimer;
 import io.whatnot.client.internal.callback.ClientFuture;
@@ -13,39 +11,52 @@ import io.whatnot.client.internal.connection.CallHandler.Answered;
 import io.whatnot.client.internal.connection.Deadlines;
 import io.whatnot.client.internal.session.ClientSession;
 import io.whatnot.client.internal.session.TimeBound.Deadline;
+import io.whatnot.core.model.Actor;
+import io.whatnot.core.model.Blocker;
+import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
-import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Token;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** A lease that was granted to this client. */
-sealed class ClientLease implements LeaseContext permits ClientClaim {
+sealed class ClientLease extends HeldLease permits ClientClaim {
+    /** Hears what becomes of a lease, under the client lock. */
+    interface Observer {
+        /** Another owner needs the cached lease. May be called more than once. */
+        default void recalled() {}
+
+        /** @param why null if the client has released it */
+        void ended(@Nullable LossReason why);
+
+        /** What the application has got for the lease. */
+        default List<LeaseContext> shown(ClientLease lease) {
+            return List.of(lease);
+        }
+    }
+
     private enum State {
         HELD,
         LOST,
         RELEASED
     }
 
-    private final ClientContext context;
     private final LeaseKeeper keeper;
     private final ClientSession session;
     private final LeaseCommand.Acquire acquire;
-    private final String owner;
     private final Result.Granted granted;
     private final CompletableFuture<LossReason> lost = new CompletableFuture<>();
+
+    private String owner;
+    private Observer observer = why -> {};
     /** When the lease expires unless it is renewed; {@code NONE} if it lasts as long as its session. */
     private volatile Deadline deadline;
 
@@ -65,11 +76,11 @@ sealed class ClientLease implements LeaseContext permits ClientClaim {
             LeaseCommand.Acquire acquire,
             String owner,
             Result.Granted granted) {
-        this.context = keeper.context();
+        super(keeper.context());
         this.keeper = keeper;
         this.session = session;
         this.acquire = acquire;
-        this.owner = owner;
+        this.owner = granted.caching() == Caching.NONE ? owner : LeaseCommand.ownerOfCached(granted.id());
         this.granted = granted;
         this.deadline =
                 granted.deadlineMillis() == 0 ? Deadline.NONE : new Deadline(granted.deadlineMillis(), session.epoch());
@@ -85,6 +96,27 @@ sealed class ClientLease implements LeaseContext permits ClientClaim {
         return id().sequence();
     }
 
+    /** Returns a new object that equals the id. */
+    LeaseId newId() {
+        return new LeaseId(id().session(), sequence());
+    }
+
+    String namespace() {
+        return acquire.namespace();
+    }
+
+    Caching grantedAs() {
+        return granted.caching();
+    }
+
+    void tell(Observer next) {
+        observer = next;
+    }
+
+    Observer observer() {
+        return observer;
+    }
+
     @Override
     public List<Target> targets() {
         return acquire.targets();
@@ -98,13 +130,14 @@ sealed class ClientLease implements LeaseContext permits ClientClaim {
     // ---- whether it is held
 
     /** Returns for how long the lease is certain; negative if that time has passed. */
-    private long provenNanos() {
+    long provenNanos() {
         long until = session.aliveUntilNanos();
         long own = deadline.isNone() ? until : session.notReachedBefore(deadline);
         return (own - until < 0 ? own : until) - keeper.sessions().leaseNanos();
     }
 
-    private long leftNanos() {
+    @Override
+    long leftNanos() {
         if (state != State.HELD) {
             return 0;
         }
@@ -117,30 +150,8 @@ sealed class ClientLease implements LeaseContext permits ClientClaim {
     }
 
     @Override
-    public boolean isHeld() {
-        return leftNanos() > 0;
-    }
-
-    @Override
-    public Duration remaining() {
-        return Duration.ofNanos(leftNanos());
-    }
-
-    @Override
-    public void ensureHeld(Duration margin) {
-        long left = leftNanos();
-        if (left <= 0) {
-            throw lostException("the lease on " + targets() + " may have ended");
-        }
-        if (Duration.ofNanos(left).compareTo(margin) < 0) {
-            throw lostException(
-                    "the lease on " + targets() + " is certain for only " + ReadableDuration.of(Duration.ofNanos(left))
-                            + " more, but " + ReadableDuration.of(margin) + " are needed");
-        }
-    }
-
-    private LeaseLostException lostException(String message) {
-        return new LeaseLostException(reason, message);
+    LossReason reason() {
+        return reason;
     }
 
     /** Schedules the expiry check of a lease with a ttl. Other leases end with their session. */
@@ -188,6 +199,7 @@ sealed class ClientLease implements LeaseContext permits ClientClaim {
         reason = why;
         become(State.LOST);
         context.bodies().lost(this, why);
+        observer.ended(why);
         context.lock().later(() -> {
             lost.complete(why);
             released.complete(null);
@@ -222,7 +234,7 @@ sealed class ClientLease implements LeaseContext permits ClientClaim {
         CompletableFuture<Void> done = new CompletableFuture<>();
         context.lock().run(() -> {
             if (!isHeld()) {
-                done.completeExceptionally(lostException("the lease on " + targets() + " is no longer held"));
+                done.completeExceptionally(noLongerHeld());
             } else if (deadline.isNone()) {
                 done.complete(null);
             } else {
@@ -254,28 +266,38 @@ sealed class ClientLease implements LeaseContext permits ClientClaim {
         context.lock().later(() -> done.completeExceptionally(why));
     }
 
-    // ---- running code under the lease
+    // ---- for cached leases; all require the client lock
 
-    @Override
-    public <T extends @Nullable Object> T call(Callable<T> body) throws Exception {
-        if (!isHeld()) {
-            throw lostException("the lease on " + targets() + " is no longer held");
-        }
-        return context.bodies().call(this, body);
+    /** Makes it an ordinary lease of another owner, or of its own if the label is empty. */
+    void handTo(String label, Runnable answered) {
+        owner = label.isEmpty() ? owner : label;
+        LeaseCommand.Adopt adopt = new LeaseCommand.Adopt(sequence());
+        keeper.sessions().sendIn(session, label, adopt, Deadlines.NONE, CallHandler.whenDone(answered));
+    }
+
+    /** Asks for a copy of this shared lease. */
+    void copyFor(String label, LeaseTicket.Receiver receiver) {
+        LeaseCommand.Acquire copy =
+                new LeaseCommand.Acquire(namespace(), targets(), 0, 0, acquire.label(), false, sequence());
+        new LeaseTicket(keeper, copy, label, receiver).askIn(session);
+    }
+
+    /** Describes a use for a request that waits inside the client. The client does not know the cluster time of its beginning. */
+    Blocker asBlocker(String user) {
+        Actor holder = new Actor(context.options().name(), id().session());
+        long leftMillis = TimeUnit.NANOSECONDS.toMillis(Math.max(0, provenNanos()));
+        return new Blocker(id(), false, targets().get(0), holder, user, acquire.label(), 0, leftMillis, Caching.CACHED);
     }
 
     // ---- releasing
 
     @Override
-    public CompletableFuture<Void> releaseAsync() {
-        return ClientFuture.of(release(), context.callbacks());
-    }
-
-    private CompletableFuture<Void> release() {
+    CompletableFuture<Void> release() {
         context.lock().run(() -> {
             if (state == State.HELD) {
                 become(State.RELEASED);
                 sendRelease(() -> context.lock().later(() -> released.complete(null)));
+                observer.ended(null);
             }
         });
         return released;
@@ -295,17 +317,7 @@ sealed class ClientLease implements LeaseContext permits ClientClaim {
     @Override
     public void close() {
         long left = state == State.HELD ? Math.max(0, provenNanos()) : 0;
-        CompletableFuture<Void> done = release();
-        if (Thread.currentThread().isInterrupted()) {
-            return;
-        }
-        try {
-            done.get(left, TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (TimeoutException | ExecutionException e) {
-            return; // the lease has expired, or the release continues in the background
-        }
+        await(release(), left);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,7 +31,8 @@ public record ClientLeaseRequest(
         Duration waitTimeout,
         String label,
         @Nullable String owner,
-        Consumer<QueuePosition> onQueued)
+        @Nullable Consumer<QueuePosition> onQueued,
+        boolean isCached)
         implements LeaseRequest {
     public ClientLeaseRequest(LeaseKeeper keeper, String namespace, List<Target> targets) {
         this(
@@ -41,7 +43,8 @@ public record ClientLeaseRequest(
                 Duration.ofMillis(LeaseCommand.TTL_MILLIS_MAX),
                 "",
                 null,
-                position -> {});
+                null,
+                false);
     }
 
     @Override
@@ -49,13 +52,18 @@ public record ClientLeaseRequest(
         List<Target> prefixes = targets.stream()
                 .map(target -> new Target(target.path(), Scope.PREFIX, target.mode(), target.slots(), null))
                 .toList();
-        return new ClientLeaseRequest(keeper, namespace, prefixes, ttl, waitTimeout, label, owner, onQueued);
+        return new ClientLeaseRequest(keeper, namespace, prefixes, ttl, waitTimeout, label, owner, onQueued, isCached);
     }
 
     @Override
     public ClientLeaseRequest shared() {
         List<Target> shared = targets.stream().map(Target::shared).toList();
-        return new ClientLeaseRequest(keeper, namespace, shared, ttl, waitTimeout, label, owner, onQueued);
+        return new ClientLeaseRequest(keeper, namespace, shared, ttl, waitTimeout, label, owner, onQueued, isCached);
+    }
+
+    @Override
+    public ClientLeaseRequest cached() {
+        return new ClientLeaseRequest(keeper, namespace, targets, ttl, waitTimeout, label, owner, onQueued, true);
     }
 
     @Override
@@ -65,44 +73,58 @@ public record ClientLeaseRequest(
                     "the ttl of a lease is 0, but must be from 100 ms to a day; for a lease that lasts as"
                             + " long as its session, remove ttl");
         }
-        return new ClientLeaseRequest(keeper, namespace, targets, ttl, waitTimeout, label, owner, onQueued);
+        return new ClientLeaseRequest(keeper, namespace, targets, ttl, waitTimeout, label, owner, onQueued, isCached);
     }
 
     @Override
     public ClientLeaseRequest waitTimeout(Duration timeout) {
-        return new ClientLeaseRequest(keeper, namespace, targets, ttl, timeout, label, owner, onQueued);
+        return new ClientLeaseRequest(keeper, namespace, targets, ttl, timeout, label, owner, onQueued, isCached);
     }
 
     @Override
     public ClientLeaseRequest label(String label) {
-        return new ClientLeaseRequest(keeper, namespace, targets, ttl, waitTimeout, label, owner, onQueued);
+        return new ClientLeaseRequest(keeper, namespace, targets, ttl, waitTimeout, label, owner, onQueued, isCached);
     }
 
     @Override
     public ClientLeaseRequest owner(String owner) {
-        return new ClientLeaseRequest(keeper, namespace, targets, ttl, waitTimeout, label, owner, onQueued);
+        return new ClientLeaseRequest(keeper, namespace, targets, ttl, waitTimeout, label, owner, onQueued, isCached);
     }
 
     @Override
     public ClientLeaseRequest onQueued(Consumer<QueuePosition> listener) {
-        return new ClientLeaseRequest(keeper, namespace, targets, ttl, waitTimeout, label, owner, listener);
+        return new ClientLeaseRequest(
+                keeper, namespace, targets, ttl, waitTimeout, label, owner, Objects.requireNonNull(listener), isCached);
     }
 
     @Override
     public LeaseContext acquire() throws InterruptedException {
-        LeaseTicket ticket = ask(owner == null ? Owners.ofThread() : owner);
+        LeaseCommand.Acquire command = command();
+        String user = blockingOwner();
+        if (isCached && Thread.interrupted()) { // a use that need not wait would never notice it
+            throw new InterruptedException();
+        }
+        LeaseContext use = tryUse(command, user);
+        if (use != null) {
+            return use;
+        }
+        LeaseAsk ask = ask(command, user);
         try {
-            return Errors.await(ticket.granted());
+            return Errors.await(ask.granted());
         } catch (InterruptedException e) {
-            takeBack(ticket);
+            takeBack(ask);
             throw e;
         }
     }
 
     /** Acquires the lease. After an interrupt, the request stays queued and the thread keeps its interrupt flag. */
     LeaseContext acquireUninterruptibly() {
-        return Errors.awaitUninterruptibly(
-                ask(owner == null ? Owners.ofThread() : owner).granted());
+        LeaseCommand.Acquire command = command();
+        String user = blockingOwner();
+        LeaseContext use = tryUse(command, user);
+        return use != null
+                ? use
+                : Errors.awaitUninterruptibly(ask(command, user).granted());
     }
 
     @Override
@@ -120,11 +142,11 @@ public record ClientLeaseRequest(
     }
 
     <L extends LeaseContext> CompletableFuture<L> acquireAsync(Class<L> type) {
-        LeaseTicket ticket = ask(owner == null ? Owners.FRESH : owner);
+        LeaseAsk ask = ask(command(), owner == null ? Owners.FRESH : Owners.checked(owner));
         return ClientFuture.of(
-                ticket.granted().thenApply(type::cast),
+                ask.granted().thenApply(type::cast),
                 keeper.context().callbacks(),
-                () -> takeBack(ticket),
+                () -> takeBack(ask),
                 LeaseContext::releaseAsync);
     }
 
@@ -148,17 +170,26 @@ public record ClientLeaseRequest(
         return UnderLease.start(acquireAsync(), body, () -> {});
     }
 
-    private LeaseTicket ask(String owner) {
-        LeaseCommand.Acquire acquire = new LeaseCommand.Acquire(
-                namespace, targets, Durations.millis(ttl), Durations.millis(waitTimeout), label);
-        LeaseTicket ticket = new LeaseTicket(keeper, acquire, Owners.checked(owner), onQueued);
-        keeper.context().lock().run(ticket::ask);
-        return ticket;
+    private LeaseCommand.Acquire command() {
+        return new LeaseCommand.Acquire(
+                namespace, targets, Durations.millis(ttl), Durations.millis(waitTimeout), label, isCached, 0);
     }
 
-    private void takeBack(LeaseTicket ticket) {
-        ticket.granted().thenAccept(LeaseContext::releaseAsync); // first: the grant may be on its way
-        keeper.context().lock().run(ticket::takeBack);
+    private String blockingOwner() {
+        return owner == null ? Owners.ofThread() : Owners.checked(owner);
+    }
+
+    private @Nullable LeaseContext tryUse(LeaseCommand.Acquire command, String user) {
+        return isCached ? keeper.context().lock().get(() -> keeper.cached().tryUse(command, user)) : null;
+    }
+
+    private LeaseAsk ask(LeaseCommand.Acquire command, String user) {
+        return keeper.context().lock().get(() -> LeaseAsk.start(keeper, command, user, onQueued));
+    }
+
+    private void takeBack(LeaseAsk ask) {
+        ask.granted().thenAccept(LeaseContext::releaseAsync); // first: the grant may be on its way
+        keeper.context().lock().run(ask::takeBack);
     }
 
     @Override

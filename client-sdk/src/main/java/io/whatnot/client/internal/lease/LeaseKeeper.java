@@ -9,6 +9,8 @@ import io.whatnot.client.internal.connection.ClusterView;
 import io.whatnot.client.internal.session.ClientSession;
 import io.whatnot.client.internal.session.SessionKeeper;
 import io.whatnot.client.internal.session.SessionListener;
+import io.whatnot.client.internal.session.Uses;
+import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
@@ -16,6 +18,7 @@ import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.wire.Wire;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +29,8 @@ public final class LeaseKeeper {
     private final Logger log;
     private final ClientContext context;
     private final SessionKeeper sessions;
+    private final CachedLeases cached;
+    private final Uses uses;
 
     // Both by their sequence number.
     private final Map<Long, LeaseTicket> tickets = new HashMap<>();
@@ -39,6 +44,8 @@ public final class LeaseKeeper {
         this.log = context.logger(LeaseKeeper.class);
         this.context = context;
         this.sessions = new SessionKeeper(context, wire, view, wallClock, new SessionEvents());
+        this.cached = new CachedLeases(context);
+        this.uses = new UsesInChanges(cached);
     }
 
     public ClientContext context() {
@@ -48,6 +55,22 @@ public final class LeaseKeeper {
     /** Returns the layer below. */
     public SessionKeeper sessions() {
         return sessions;
+    }
+
+    /** Returns what commands must know of cached leases. */
+    public Uses uses() {
+        return uses;
+    }
+
+    CachedLeases cached() {
+        return cached;
+    }
+
+    /** What the application has got for the leases. It knows nothing of idle cached ones. */
+    private static List<LeaseContext> shown(Collection<ClientLease> some) {
+        return some.stream()
+                .flatMap(lease -> lease.observer().shown(lease).stream())
+                .toList();
     }
 
     void add(long sequence, LeaseTicket ticket) {
@@ -87,12 +110,22 @@ public final class LeaseKeeper {
                 if (lease != null) {
                     lease.ended(Errors.reason(refused));
                 }
+            } else if (result instanceof Result.Granted granted && granted.caching() == Caching.RECALLED) {
+                ClientLease lease = leases.get(sequence);
+                if (lease != null) {
+                    lease.observer().recalled();
+                }
             }
         }
 
         @Override
         public void clockJumped() {
             List.copyOf(leases.values()).forEach(ClientLease::watchTtl);
+        }
+
+        @Override
+        public void reclaiming() {
+            cached.giveUpCaching();
         }
 
         @Override
@@ -114,14 +147,14 @@ public final class LeaseKeeper {
             if (answer.held()) {
                 lease.extend(answer.deadlineMillis(), epoch);
             } else {
+                forgotten.addAll(shown(List.of(lease)));
                 lease.ended(LossReason.MEMORY_LOST);
-                forgotten.add(lease);
             }
         }
 
         @Override
         public void recovered(long epoch) {
-            Recovered recovered = new Recovered(epoch, List.copyOf(leases.values()), forgotten);
+            Recovered recovered = new Recovered(epoch, shown(leases.values()), forgotten);
             forgotten.clear();
             String leasesNow = recovered.kept().isEmpty() && recovered.lost().isEmpty()
                     ? "had no leases by then"
@@ -140,11 +173,15 @@ public final class LeaseKeeper {
         @Override
         public void ended(LossReason reason, ErrorCode code, String why, boolean withMemory) {
             if (withMemory) {
-                forgotten.addAll(leases.values());
+                forgotten.addAll(shown(leases.values()));
             }
-            List.copyOf(leases.values()).forEach(lease -> lease.ended(reason));
-            List.copyOf(tickets.values()).forEach(ticket -> ticket.sessionEnded(code, why));
+            // First, because a request that has waited for a lost lease asks in the next session, with the same
+            // numbers.
+            List<LeaseTicket> asked = List.copyOf(tickets.values());
             tickets.clear();
+            List.copyOf(leases.values()).forEach(lease -> lease.ended(reason));
+            asked.forEach(ticket -> ticket.sessionEnded(code, why));
+            cached.idle.reset();
         }
     }
 }

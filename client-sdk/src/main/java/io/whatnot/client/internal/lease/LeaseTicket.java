@@ -14,17 +14,14 @@ import io.whatnot.client.internal.session.ClientSession;
 import io.whatnot.client.internal.session.CommandCall;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
-import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks a lease request until it is granted, refused or withdrawn. Guarded by the client lock, except for its future.
+ * Tracks a lease request until it is granted, refused or withdrawn. Guarded by the client lock.
  *
  * <p>The cluster reports the result in two ways: the leader answers the request, and the connected node pushes the
  * result from its log. Answers and pushes may arrive in any order and more than once, so this class treats them alike.
@@ -34,6 +31,19 @@ final class LeaseTicket implements CommandCall.Tracker {
     private static final long CHECK_MILLIS = 200;
     /** A small margin, so that a short wait stays short when the cluster is unreachable. */
     private static final long SHORT_WAIT_MARGIN_MILLIS = 500;
+
+    /** Hears what becomes of the request, under the client lock. Hears nothing after {@link #takeBack}. */
+    interface Receiver {
+        default void queued(QueuePosition position) {}
+
+        void granted(ClientLease lease);
+
+        /** The cluster has refused the request. */
+        void refused(Refused refused);
+
+        /** The request has no answer. If it has arrived, it is being withdrawn. */
+        void failed(WhatnotException why);
+    }
 
     private enum State {
         /** The cluster has said nothing yet. The call times out by itself, and may move to the next session. */
@@ -49,8 +59,7 @@ final class LeaseTicket implements CommandCall.Tracker {
     private final LeaseKeeper keeper;
     private final LeaseCommand.Acquire acquire;
     private final String owner;
-    private final Consumer<QueuePosition> onQueued;
-    private final CompletableFuture<ClientLease> granted = new CompletableFuture<>();
+    private final Receiver receiver;
     /** When the requested wait ends. */
     private final long waitNanos;
 
@@ -60,19 +69,18 @@ final class LeaseTicket implements CommandCall.Tracker {
     /** The latest call with the request, answered or not. */
     private @Nullable CommandCall call;
 
-    LeaseTicket(LeaseKeeper keeper, LeaseCommand.Acquire acquire, String owner, Consumer<QueuePosition> onQueued) {
+    LeaseTicket(LeaseKeeper keeper, LeaseCommand.Acquire acquire, String owner, Receiver receiver) {
         this.context = keeper.context();
         this.keeper = keeper;
         this.acquire = acquire;
         this.owner = owner;
-        this.onQueued = onQueued;
+        this.receiver = receiver;
         this.waitNanos = context.nanoTime() + TimeUnit.MILLISECONDS.toNanos(acquire.waitMillis());
         this.timer = context.timer(this::timeIsUp);
     }
 
-    /** Completes in an effect when the request is granted or refused. */
-    CompletableFuture<ClientLease> granted() {
-        return granted;
+    LeaseCommand.Acquire request() {
+        return acquire;
     }
 
     // ---- asking
@@ -81,6 +89,11 @@ final class LeaseTicket implements CommandCall.Tracker {
         long unserved = unservedNanos();
         long answer = context.requestDeadline();
         keeper.sessions().send(owner, acquire, deadlines(unserved - answer < 0 ? unserved : answer), this);
+    }
+
+    /** Asks in one session only, because the request names a lease of that session. */
+    void askIn(ClientSession session) {
+        keeper.sessions().sendIn(session, owner, acquire, deadlines(context.requestDeadline()), this);
     }
 
     private Deadlines deadlines(long unservedNanos) {
@@ -156,9 +169,7 @@ final class LeaseTicket implements CommandCall.Tracker {
         ClientSession session = call().session();
         if (result instanceof Result.Queued position) {
             if (state == State.ASKING) {
-                QueuePosition shown = new QueuePosition(position.position(), position.blockers());
-                context.notifyUser(
-                        context.logger(LeaseTicket.class), "of a queued request", () -> onQueued.accept(shown));
+                receiver.queued(new QueuePosition(position.position(), position.blockers()));
             }
             queued();
         } else if (result instanceof Result.Granted && session.state() == ClientSession.State.RECLAIMING) {
@@ -170,17 +181,17 @@ final class LeaseTicket implements CommandCall.Tracker {
                     ? new ClientClaim(keeper, session, acquire, owner, grant)
                     : new ClientLease(keeper, session, acquire, owner, grant);
             keeper.add(lease);
+            receiver.granted(lease);
             lease.watchTtl();
-            context.lock().later(() -> granted.complete(lease));
         } else if (result instanceof Refused refused && refused.code() == ErrorCode.STALE_REQUEST) {
             // The cluster lost the queued request but knows that its sequence number was used. Ask with a new one.
             state = State.ASKING;
             timer.stop();
-            keeper.sessions().sendIn(session, owner, acquire, deadlines(context.requestDeadline()), this);
+            askIn(session);
         } else if (result instanceof Refused refused) {
             done();
             session.acknowledge(call().sequence());
-            tell(Errors.of(readable(refused)));
+            receiver.refused(refused);
         } else {
             failed(Errors.unexpected(result));
         }
@@ -191,18 +202,6 @@ final class LeaseTicket implements CommandCall.Tracker {
             state = State.QUEUED;
             timer.start(TimeUnit.NANOSECONDS.toMillis(unservedNanos() - context.nanoTime()) + 1);
         }
-    }
-
-    /** Makes a timeout message readable. The cluster reports the wait in milliseconds, even if it was a whole day. */
-    private Refused readable(Refused refused) {
-        if (refused.code() != ErrorCode.LOCK_TIMEOUT || acquire.waitMillis() == 0) {
-            return refused;
-        }
-        String waited = ReadableDuration.ofMillis(acquire.waitMillis());
-        return new Refused(
-                refused.code(),
-                "could not " + RequestText.of(acquire) + " within " + waited + Errors.inTheWay(refused.detail()),
-                refused.detail());
     }
 
     // ---- giving up
@@ -227,8 +226,8 @@ final class LeaseTicket implements CommandCall.Tracker {
     @Override
     public void failed(WhatnotException why) {
         if (state == State.ASKING || state == State.QUEUED) {
-            tell(why);
             giveUp(why.outcome() == Outcome.UNKNOWN);
+            receiver.failed(why);
         }
     }
 
@@ -279,14 +278,10 @@ final class LeaseTicket implements CommandCall.Tracker {
             case ASKING, DONE -> {} // the session moves the call, or fails it
             case QUEUED -> {
                 done();
-                tell(new WhatnotException(code, Outcome.NOT_APPLIED, why));
+                receiver.failed(new WhatnotException(code, Outcome.NOT_APPLIED, why));
             }
             case CANCELLING -> done();
         }
-    }
-
-    private void tell(WhatnotException why) {
-        context.lock().later(() -> granted.completeExceptionally(why));
     }
 
     private void done() {

@@ -1,6 +1,9 @@
 /**
  * Leases and claims: requesting them, running code under them, and using them as JDK locks and semaphores.
  *
+ * <p>A call for a lease is a {@code LeaseAsk}. It gets a {@code ClientLease} from the cluster, by a {@code LeaseTicket}. If that
+ * lease is cached, a {@code CachedLease} keeps it, and each call gets a {@code LeaseUse}.
+ *
  * <p>The {@code session} package tracks how long their session lasts.
  */
 @NullMarked

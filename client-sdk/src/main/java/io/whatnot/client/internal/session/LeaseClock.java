@@ -23,6 +23,9 @@ final class LeaseClock {
     /** Readings of the two clocks that are further apart than this can't be compared. */
     private static final long READING_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** The wall clock counts whole milliseconds, so the difference of the two clocks always varies a little. */
+    private static final long NOISE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
     private record Look(long aheadNanos, long skippedNanos) {}
 
     private final Scheduler scheduler;
@@ -48,6 +51,9 @@ final class LeaseClock {
             Look before = Objects.requireNonNull(last.get());
             long monotonic = scheduler.nanoTime();
             long ahead = wallNanos() - monotonic;
+            if (Math.abs(ahead - before.aheadNanos) <= NOISE_NANOS) {
+                return monotonic + before.skippedNanos; // the usual case writes nothing, so threads don't compete
+            }
             if (scheduler.nanoTime() - monotonic > READING_NANOS_MAX) {
                 continue; // this thread was paused between the readings
             }

@@ -13,10 +13,15 @@ import org.jspecify.annotations.Nullable;
  * the session in which it may send the command.
  */
 public final class NamedLeases {
-    final List<LeaseId> ids = new ArrayList<>(1);
+    private final List<LeaseId> ids = new ArrayList<>(1);
     /** The first of them that the client knows to be lost. */
     @Nullable
     LeaseId lost;
+
+    /** The leases, as the objects that the application has passed. */
+    public List<LeaseId> ids() {
+        return ids;
+    }
 
     /** Returns the number of the lease; 0 for none. */
     public long number(@Nullable LeaseId lease) {
@@ -33,6 +38,6 @@ public final class NamedLeases {
         if (lost == null && lease != null && !lease.isHeld()) {
             lost = lease.id();
         }
-        return number(how.leaseId());
+        return number(lease == null ? how.leaseId() : lease.id());
     }
 }

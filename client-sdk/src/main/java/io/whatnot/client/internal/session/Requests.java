@@ -3,7 +3,6 @@ package io.whatnot.client.internal.session;
 import io.whatnot.client.Consistency;
 import io.whatnot.client.LeaseLostException;
 import io.whatnot.client.LossReason;
-import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.Errors;
@@ -14,15 +13,12 @@ import io.whatnot.client.internal.connection.ClusterView;
 import io.whatnot.client.internal.connection.Deadlines;
 import io.whatnot.client.internal.connection.ReadCall;
 import io.whatnot.core.model.Command;
-import io.whatnot.core.model.ErrorCode;
-import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Revision;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -32,12 +28,14 @@ import org.jspecify.annotations.Nullable;
 public final class Requests {
     private final ClientContext context;
     private final SessionKeeper keeper;
+    private final Uses uses;
     /** The newest revision that this client has seen or made in its cluster. Guarded by the client lock. */
     private long seen;
 
-    public Requests(SessionKeeper keeper, ClusterView view) {
+    public Requests(SessionKeeper keeper, Uses uses, ClusterView view) {
         this.context = keeper.context();
         this.keeper = keeper;
+        this.uses = uses;
         view.onNewCluster(() -> seen = 0);
     }
 
@@ -57,9 +55,7 @@ public final class Requests {
 
     /** Sends a command that names no lease. */
     public <R extends Result> CompletableFuture<R> command(String owner, Command command, Class<R> type) {
-        Waiter<R> waiter = new Waiter<>(type);
-        context.lock().run(() -> keeper.send(owner, command, deadlines(), waiter));
-        return waiter.result;
+        return commandUnder(owner, none -> command, type);
     }
 
     /** Sends a command that may name leases. If it does, it is sent only in their session. */
@@ -67,29 +63,12 @@ public final class Requests {
             String owner, Function<NamedLeases, Command> making, Class<R> type) {
         NamedLeases leases = new NamedLeases();
         Command command = making.apply(leases);
-        if (leases.ids.isEmpty()) {
-            return command(owner, command, type);
-        }
         if (leases.lost != null) {
             return CompletableFuture.failedFuture(new LeaseLostException(
                     LossReason.UNPROVEN, "lease " + leases.lost + ", which the change names, is no longer held"));
         }
         Waiter<R> waiter = new Waiter<>(type);
-        context.lock().run(() -> {
-            ClientSession session = keeper.current();
-            for (LeaseId lease : leases.ids) {
-                if (session == null || session.id() != lease.session()) { // a server would say the same
-                    waiter.failed(new WhatnotException(
-                            ErrorCode.STALE_TOKEN,
-                            Outcome.NOT_APPLIED,
-                            "lease " + lease + " does not belong to this client's session"
-                                    + (session == null ? "" : " " + session.id())
-                                    + ": it belongs to another client, or its session has ended"));
-                    return;
-                }
-            }
-            keeper.sendIn(Objects.requireNonNull(session), owner, command, deadlines(), waiter);
-        });
+        context.lock().run(new RepeatedCommand(keeper, uses, owner, command, leases, deadlines(), waiter)::send);
         return waiter.result;
     }
 

@@ -26,7 +26,9 @@ import io.whatnot.core.wire.Wire;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +43,9 @@ public final class SessionKeeper {
     private final SessionListener listener;
     private final LeaseClock leaseClock;
     private final RequestSender sender;
+
+    /** The requests that wait to be repeated. They must fail when the client closes, because its timers stop. */
+    final Set<Repeats> paused = new LinkedHashSet<>();
 
     /** The session that is opening, open or reclaiming. */
     private @Nullable ClientSession current;
@@ -309,6 +314,7 @@ public final class SessionKeeper {
         session.become(State.RECLAIMING);
         session.attachment.stop();
         knownEpoch = epoch; // the application is told, whatever the outcome
+        listener.reclaiming();
         reclaiming = new Reclaiming(this, session, epoch, listener, answer -> reclaimed(session, epoch, answer));
         reclaiming.send();
     }
@@ -367,6 +373,7 @@ public final class SessionKeeper {
     /** Closes the session, and opens no other. Runs {@code done} as an effect when the cluster answers, or can't. */
     public void close(Runnable done, long deadlineNanos) {
         closed = true;
+        List.copyOf(paused).forEach(Repeats::resume);
         ClientSession session = current;
         if (session == null || session.state() == State.OPENING) {
             context.lock().later(done);

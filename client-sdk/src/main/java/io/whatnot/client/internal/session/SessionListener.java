@@ -17,6 +17,9 @@ public interface SessionListener {
     /** The machine may have been suspended, so deadlines are closer than their timers say. */
     void clockJumped();
 
+    /** The session is about to reclaim its leases in a new epoch. Commands that are sent now wait until it has. */
+    void reclaiming();
+
     /** Returns the leases to reclaim. */
     List<SessionCommand.Held> held();
 

@@ -1,0 +1,259 @@
+package io.whatnot.client.internal.lease;
+
+import io.whatnot.client.LeaseStamp;
+import io.whatnot.client.LossReason;
+import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.base.Errors;
+import io.whatnot.client.internal.base.Owners;
+import io.whatnot.client.internal.callback.ClientFuture;
+import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.model.Target;
+import io.whatnot.core.model.Token;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** One use of a cached lease, which is to its owner what an ordinary lease is. Changed only under the client lock. */
+final class LeaseUse extends HeldLease {
+    private enum State {
+        OPEN,
+        /** Its owner has closed it. It keeps the next use waiting until the calls that rely on it are answered. */
+        CLOSING,
+        CLOSED,
+        LOST
+    }
+
+    /** What the cluster knows of its owner. */
+    private enum Visibility {
+        HIDDEN,
+        REVEALING,
+        REVEALED
+    }
+
+    final OwnerState owner;
+
+    /** Changes if the owner gets a copy of a shared lease. */
+    private volatile CachedLease lease;
+    /** Equal to the lease's id, but an object of its own. So a change that names only the id still names one use. */
+    private volatile LeaseId id;
+
+    private volatile State state = State.OPEN;
+    private volatile LossReason reason = LossReason.UNPROVEN;
+    private Visibility visibility;
+    /** The unanswered calls that rely on this use. */
+    private int calls;
+    // Both null until they are needed.
+    private @Nullable CompletableFuture<LossReason> lost;
+    private @Nullable CompletableFuture<Void> closed;
+
+    LeaseUse(CachedLease lease, OwnerState owner) {
+        super(lease.held.context);
+        this.lease = lease;
+        this.id = lease.held.newId();
+        this.owner = owner;
+        // An owner without a label sends no other request, so it has nothing to reveal.
+        this.visibility = owner.label.equals(Owners.FRESH) ? Visibility.REVEALED : Visibility.HIDDEN;
+    }
+
+    CachedLease lease() {
+        return lease;
+    }
+
+    String namespace() {
+        return lease.held.namespace();
+    }
+
+    boolean isOpen() {
+        return state == State.OPEN;
+    }
+
+    @Override
+    public LeaseId id() {
+        return id;
+    }
+
+    @Override
+    public List<Target> targets() {
+        return lease.held.targets();
+    }
+
+    @Override
+    public Token token() {
+        return lease.held.token();
+    }
+
+    @Override
+    public LeaseStamp stamp() {
+        return lease;
+    }
+
+    // ---- whether it is held
+
+    @Override
+    long leftNanos() {
+        while (state == State.OPEN) {
+            CachedLease used = lease;
+            long left = used.held.leftNanos();
+            if (left > 0 || used == lease) {
+                return left;
+            }
+        }
+        return 0;
+    }
+
+    @Override
+    LossReason reason() {
+        return reason;
+    }
+
+    @Override
+    public void renew() {
+        if (!isHeld()) {
+            throw noLongerHeld();
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> renewAsync() {
+        return isHeld() ? CompletableFuture.completedFuture(null) : CompletableFuture.failedFuture(noLongerHeld());
+    }
+
+    @Override
+    public CompletableFuture<LossReason> lost() {
+        return context.lock().get(() -> {
+            if (state == State.LOST) {
+                return CompletableFuture.completedFuture(reason);
+            }
+            if (lost == null) {
+                lost = new CompletableFuture<>();
+            }
+            return ClientFuture.of(lost, context.callbacks());
+        });
+    }
+
+    /** The lease is lost, and has forgotten this use. */
+    void lose(LossReason why) {
+        CompletableFuture<LossReason> told = state == State.OPEN ? lost : null;
+        CompletableFuture<Void> awaited = closed;
+        if (state == State.OPEN) {
+            reason = why;
+            state = State.LOST;
+            context.bodies().lost(this, why);
+        } else {
+            state = State.CLOSED;
+        }
+        owner.remove(this);
+        context.lock().later(() -> {
+            if (told != null) {
+                told.complete(why);
+            }
+            if (awaited != null) {
+                awaited.complete(null);
+            }
+        });
+    }
+
+    // ---- showing the cluster its owner
+
+    boolean isHidden() {
+        return visibility == Visibility.HIDDEN;
+    }
+
+    /** Whether the cluster has answered the attempt to reveal it. */
+    boolean isRevealed() {
+        return visibility == Visibility.REVEALED;
+    }
+
+    /** Makes it an ordinary lease of its owner: the lease itself, or a copy if other owners share it. */
+    void reveal() {
+        if (visibility != Visibility.HIDDEN || state == State.CLOSED || state == State.LOST) {
+            return;
+        }
+        visibility = Visibility.REVEALING;
+        if (lease.isUsedOnlyBy(owner)) {
+            lease.handTo(owner, () -> visibility = Visibility.REVEALED);
+        } else {
+            callBegins();
+            lease.copyFor(owner, new CopyReceiver());
+        }
+    }
+
+    private final class CopyReceiver implements LeaseTicket.Receiver {
+        @Override
+        public void granted(ClientLease copy) {
+            if (state == State.OPEN) {
+                CachedLease shared = lease;
+                lease = shared.copied(copy, LeaseUse.this);
+                id = copy.newId();
+                shared.remove(LeaseUse.this);
+            } else {
+                copy.release();
+            }
+            answered();
+        }
+
+        @Override
+        public void refused(Refused refused) {
+            failed(Errors.of(refused));
+        }
+
+        @Override
+        public void failed(WhatnotException why) {
+            if (state == State.OPEN) {
+                context.logger(LeaseUse.class)
+                        .warn("the cluster can't find a deadlock through {}: {}", LeaseUse.this, why.getMessage());
+            }
+            answered();
+        }
+
+        private void answered() {
+            visibility = Visibility.REVEALED;
+            callEnds();
+        }
+    }
+
+    // ---- ending
+
+    void callBegins() {
+        calls++;
+    }
+
+    void callEnds() {
+        CompletableFuture<Void> awaited = closed;
+        if (--calls == 0 && state == State.CLOSING && awaited != null) {
+            CompletableFuture<Void> left = leave();
+            context.lock().later(() -> left.thenRun(() -> awaited.complete(null)));
+        }
+    }
+
+    @Override
+    CompletableFuture<Void> release() {
+        return context.lock().get(() -> {
+            if (state == State.OPEN) {
+                state = State.CLOSING;
+                closed = calls == 0 ? leave() : new CompletableFuture<>();
+            }
+            return closed == null ? CompletableFuture.completedFuture(null) : closed;
+        });
+    }
+
+    private CompletableFuture<Void> leave() {
+        state = State.CLOSED;
+        owner.remove(this);
+        return lease.remove(this);
+    }
+
+    @Override
+    public void close() {
+        CompletableFuture<Void> done = release();
+        if (!done.isDone()) {
+            await(done, Math.max(0, lease.held.provenNanos()));
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "use of cached lease " + id + " on " + targets() + (state == State.OPEN ? "" : ", over");
+    }
+}

@@ -1,0 +1,130 @@
+package io.whatnot.client.internal.lease;
+
+import io.whatnot.client.LossReason;
+import io.whatnot.client.internal.base.Owners;
+import io.whatnot.core.model.LeaseCommand;
+import io.whatnot.core.model.Target;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one owner of this client holds and asks for. The cluster finds a deadlock only if it sees all that a waiting owner holds,
+ * and all that a holding owner waits for. This class tells when it must be shown. Guarded by the client lock.
+ */
+final class OwnerState implements ClientLease.Observer {
+    /** The owners with a label that hold or ask for something. */
+    static final class All {
+        private final Map<String, OwnerState> byLabel = new HashMap<>();
+
+        /** Returns the state of an owner. The caller must add something to it. */
+        OwnerState of(String label) {
+            if (label.equals(Owners.FRESH)) {
+                return new OwnerState(this, label);
+            }
+            return byLabel.computeIfAbsent(label, unknown -> new OwnerState(this, label));
+        }
+
+        @Nullable
+        OwnerState find(String label) {
+            return byLabel.get(label);
+        }
+    }
+
+    final String label;
+
+    private final All all;
+    private final List<LeaseUse> uses = new ArrayList<>(1);
+    private int ordinaryLeases;
+    private int asks;
+    /** Its latest request. Only that can wait inside the client. */
+    private @Nullable LeaseAsk latest;
+
+    private OwnerState(All all, String label) {
+        this.all = all;
+        this.label = label;
+    }
+
+    /** Whether it holds nothing and asks for nothing, so that nobody can be waiting for it. */
+    boolean isEmpty() {
+        return asks == 0 && ordinaryLeases == 0 && uses.isEmpty();
+    }
+
+    boolean isAsking() {
+        return asks > 0;
+    }
+
+    /** Adds a request. An earlier one moves to the cluster, because the owner may soon hold something while it waits. */
+    void asks(LeaseAsk ask) {
+        LeaseAsk earlier = latest;
+        asks++;
+        latest = ask;
+        if (earlier != null) {
+            earlier.moveToTheCluster();
+        }
+    }
+
+    void stopsAsking(LeaseAsk ask) {
+        asks--;
+        if (latest == ask) {
+            latest = null;
+        }
+        forgetIfEmpty();
+    }
+
+    void holds(ClientLease ordinary) {
+        ordinaryLeases++;
+        ordinary.tell(this);
+    }
+
+    @Override
+    public void ended(@Nullable LossReason why) {
+        ordinaryLeases--;
+        forgetIfEmpty();
+    }
+
+    void add(LeaseUse use) {
+        uses.add(use);
+    }
+
+    void remove(LeaseUse use) {
+        uses.remove(use);
+        forgetIfEmpty();
+    }
+
+    private void forgetIfEmpty() {
+        if (isEmpty()) {
+            all.byLabel.remove(label, this);
+        }
+    }
+
+    /** Its uses of cached leases, oldest first. */
+    List<LeaseUse> uses() {
+        return uses;
+    }
+
+    /** Whether it has a use of which the cluster has not been told. */
+    boolean hasHiddenUses() {
+        return !uses.isEmpty() && uses.stream().anyMatch(LeaseUse::isHidden);
+    }
+
+    /** Whether one of its uses conflicts with its request, which is no conflict for the same owner. */
+    boolean usesWhatConflictsWith(LeaseCommand.Acquire request) {
+        for (LeaseUse use : uses) {
+            for (Target held : use.targets()) {
+                if (use.namespace().equals(request.namespace())
+                        && request.targets().stream().anyMatch(held::conflictsWith)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Turns all its uses into ordinary leases. */
+    void revealUses() {
+        List.copyOf(uses).forEach(LeaseUse::reveal);
+    }
+}

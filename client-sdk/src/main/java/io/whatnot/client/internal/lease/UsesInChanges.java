@@ -1,0 +1,175 @@
+package io.whatnot.client.internal.lease;
+
+import io.whatnot.client.Outcome;
+import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.session.NamedLeases;
+import io.whatnot.client.internal.session.Uses;
+import io.whatnot.core.model.Command;
+import io.whatnot.core.model.ElementCommand;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.LeaseCommand;
+import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.Mode;
+import io.whatnot.core.model.Result.Detail;
+import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.model.Scope;
+import io.whatnot.core.model.Target;
+import io.whatnot.core.model.Transaction;
+import io.whatnot.core.model.Transaction.Compare;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a change under a use behave as under an ordinary lease. The cluster knows only the cached lease, which has an owner of its
+ * own. So the client refuses a change that names a closed use, and sends a change of the use's owner as one of the lease's owner.
+ * Guarded by the client lock.
+ */
+final class UsesInChanges implements Uses {
+    private final CachedLeases cached;
+
+    UsesInChanges(CachedLeases cached) {
+        this.cached = cached;
+    }
+
+    @Override
+    public boolean makeRoom() {
+        return cached.idle.makeRoom();
+    }
+
+    @Override
+    public Attempt begin(String owner, Command command, NamedLeases leases) {
+        if (cached.isEmpty()) {
+            return new Change(owner, command, List.of(), List.of());
+        }
+        List<LeaseUse> relied = new ArrayList<>(1);
+        for (LeaseId id : leases.ids()) {
+            CachedLease lease = cached.find(id);
+            if (lease != null) {
+                relied.add(named(lease, id));
+            }
+        }
+        Command sent = command instanceof Transaction transaction ? withComparedUses(transaction, relied) : command;
+        OwnerState sender = cached.owners.find(owner);
+        LeaseUse own = sender == null ? null : exclusiveUse(sender, command);
+        if (own != null) {
+            relied.add(own);
+        }
+        List<OwnerState> unknown = new ArrayList<>(0);
+        relied.forEach(use -> addIfNotRevealed(use.owner, unknown));
+        if (sender != null) {
+            addIfNotRevealed(sender, unknown);
+        }
+        relied.forEach(LeaseUse::callBegins);
+        return new Change(own == null ? owner : LeaseCommand.ownerOfCached(own.id()), sent, relied, unknown);
+    }
+
+    private static LeaseUse named(CachedLease lease, LeaseId id) {
+        LeaseUse use = openUse(lease, id);
+        if (use == null) {
+            throw new WhatnotException(
+                    ErrorCode.STALE_TOKEN,
+                    Outcome.NOT_APPLIED,
+                    "the change names cached lease " + id
+                            + ", but no use of it that is open; acquire it again, and name"
+                            + " the LeaseContext that you get");
+        }
+        if (!lease.isUsedOnlyBy(use.owner)) {
+            throw new WhatnotException(
+                    ErrorCode.LOCKED,
+                    Outcome.NOT_APPLIED,
+                    lease.held.targets() + " is locked: other owners in this client share lease " + id
+                            + "; acquire an exclusive lease to write",
+                    new Detail.Blocked(0, lease.blockers()));
+        }
+        if (lease.isShared) {
+            lease.retire(); // another owner must not begin a use while the change is on its way
+        }
+        return use;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // all uses of a lease have equal ids
+    private static @Nullable LeaseUse openUse(CachedLease lease, LeaseId id) {
+        return lease.uses().stream()
+                .filter(use -> use.id() == id && use.isOpen())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The cluster would say that a closed use is held. So its comparison gets an id that no lease has. */
+    private Transaction withComparedUses(Transaction asked, List<LeaseUse> relied) {
+        List<Compare> compares = new ArrayList<>(asked.compares());
+        for (int i = 0; i < compares.size(); i++) {
+            if (compares.get(i) instanceof Compare.Held held) {
+                CachedLease lease = cached.find(held.lease());
+                LeaseUse use = lease == null ? null : openUse(lease, held.lease());
+                if (use != null) {
+                    relied.add(use);
+                } else if (lease != null) {
+                    compares.set(i, new Compare.Held(new LeaseId(held.lease().session(), Long.MAX_VALUE)));
+                }
+            }
+        }
+        return new Transaction(asked.namespace(), compares, asked.then(), asked.otherwise());
+    }
+
+    /** The owner's use that the change most probably needs: the latest that covers its path, or else the latest. */
+    private static @Nullable LeaseUse exclusiveUse(OwnerState owner, Command command) {
+        LeaseUse best = null;
+        for (LeaseUse use : owner.uses()) {
+            if (use.isOpen()
+                    && use.isHidden()
+                    && !use.lease().isShared
+                    && (best == null || covers(use, command) || !covers(best, command))) {
+                best = use;
+            }
+        }
+        return best;
+    }
+
+    private static boolean covers(LeaseUse use, Command command) {
+        if (!(command instanceof ElementCommand change) || !change.namespace().equals(use.namespace())) {
+            return false;
+        }
+        Target changed = new Target(change.path(), Scope.ELEMENT, Mode.EXCLUSIVE);
+        return use.targets().stream().anyMatch(held -> held.covers(changed));
+    }
+
+    private static void addIfNotRevealed(OwnerState owner, List<OwnerState> owners) {
+        if (!owner.uses().stream().allMatch(LeaseUse::isRevealed)) {
+            owners.add(owner);
+        }
+    }
+
+    /** @param unknown the owners that the cluster may take for several, because it has not seen their uses */
+    private record Change(String owner, Command command, List<LeaseUse> relied, List<OwnerState> unknown)
+            implements Attempt {
+        @Override
+        public boolean clearUp(Refused refused) {
+            boolean mayBeItsOwn = refused.code() == ErrorCode.LOCKED
+                    && refused.detail() instanceof Detail.Blocked blocked
+                    && blocked.blockers().stream().anyMatch(by -> isOfAnUnknownOwner(by.id(), by.owner()));
+            if (mayBeItsOwn) {
+                unknown.forEach(OwnerState::revealUses);
+            }
+            return mayBeItsOwn;
+        }
+
+        private boolean isOfAnUnknownOwner(LeaseId lease, String label) {
+            return unknown.stream()
+                    .flatMap(each -> each.uses().stream())
+                    .anyMatch(use -> use.id().session() == lease.session()
+                            && (use.id().equals(lease) || use.owner.label.equals(label)));
+        }
+
+        @Override
+        public void end(boolean mayStillApply) {
+            for (LeaseUse use : relied) {
+                if (mayStillApply) {
+                    use.lease().retire();
+                }
+                use.callEnds();
+            }
+        }
+    }
+}

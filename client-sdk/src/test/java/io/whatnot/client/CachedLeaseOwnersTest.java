@@ -1,0 +1,113 @@
+package io.whatnot.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whatnot.core.model.Caching;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReadWriteLock;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** To its owner a use is a lease: it is re-entrant, and can be part of a deadlock. */
+@Timeout(60)
+final class CachedLeaseOwnersTest extends CachingClients {
+    private static LeaseRequest cached(Namespace in, String path, String owner) {
+        return in.lease(path).cached().owner(owner);
+    }
+
+    @Test
+    void anOwnerMayEnterItsLeaseAgainAndOthersWaitForBothUses() {
+        LeaseContext outer = granted(cached(ns, "/a", "ann"));
+        CompletableFuture<LeaseContext> next = cached(ns, "/a", "bob").acquireAsync();
+        LeaseContext inner = granted(cached(ns, "/a", "ann"));
+        outer.close();
+        assertThat(next).isNotDone();
+        inner.close();
+        assertThat(next).isCompleted();
+    }
+
+    @Test
+    void anOwnerMayLockBelowItsCachedPrefixAndTheOtherWayRound() {
+        LeaseContext prefix = granted(cached(ns, "/a", "ann").prefix());
+        assertThat(granted(ns.lease("/a/b").owner("ann")).token()).isEqualTo(prefix.token());
+        granted(ns.lease("/b").prefix().owner("ann"));
+        assertThat(caching(granted(cached(ns, "/b/c", "ann")))).isEqualTo(Caching.NONE);
+    }
+
+    @Test
+    void theLastUserOfAnIdleLeaseHasNoRightToIt() {
+        idle(ns.lease("/a").owner("ann"));
+        granted(cached(ns, "/a", "bob"));
+        assertThat(ns.lease("/a").owner("ann").acquireAsync()).isNotDone();
+    }
+
+    @Test
+    void anotherLeaseThatIsFreeLeavesTheUseCached() {
+        LeaseContext use = granted(cached(ns, "/a", "ann"));
+        granted(ns.lease("/b").owner("ann"));
+        assertThat(caching(use)).isEqualTo(Caching.CACHED);
+    }
+
+    @Test
+    void aDeadlockBetweenClientsIsBroken() {
+        granted(cached(ns, "/a", "ann"));
+        LeaseContext bobs = granted(cached(others, "/b", "bob"));
+        CompletableFuture<LeaseContext> ann = cached(ns, "/b", "ann").acquireAsync();
+        assertThat(failureOf(cached(others, "/a", "bob").acquireAsync())).isInstanceOf(DeadlockException.class);
+        bobs.close();
+        assertThat(ann).isCompleted();
+    }
+
+    @Test
+    void aDeadlockWithinOneClientIsBroken() {
+        granted(cached(ns, "/a", "ann"));
+        granted(cached(ns, "/b", "bob"));
+        CompletableFuture<LeaseContext> ann = cached(ns, "/b", "ann").acquireAsync();
+        assertThat(failureOf(cached(ns, "/a", "bob").acquireAsync())).isInstanceOf(DeadlockException.class);
+        assertThat(ann).isNotDone();
+    }
+
+    @Test
+    void aUseThatBeginsWhileItsOwnerWaitsIsPartOfTheDeadlock() {
+        idle(ns.lease("/a"));
+        granted(cached(ns, "/b", "bob"));
+        cached(ns, "/b", "ann").acquireAsync();
+        granted(cached(ns, "/a", "ann"));
+        assertThat(failureOf(cached(ns, "/a", "bob").acquireAsync())).isInstanceOf(DeadlockException.class);
+    }
+
+    @Test
+    void anIdleLeaseIsInNoDeadlock() {
+        idle(ns.lease("/a").owner("ann"));
+        granted(others.lease("/b").owner("bob"));
+        CompletableFuture<LeaseContext> ann = ns.lease("/b").owner("ann").acquireAsync();
+        granted(others.lease("/a").owner("bob"));
+        assertThat(ann).isNotDone();
+    }
+
+    @Test
+    void aReaderThatUpgradesWaitsOnlyForTheOtherReadersOfItsLease() {
+        LeaseContext anns = granted(cached(ns, "/a", "ann").shared());
+        LeaseContext bobs = granted(cached(ns, "/a", "bob").shared());
+        CompletableFuture<LeaseContext> upgrade = cached(ns, "/a", "ann").acquireAsync();
+        assertThat(upgrade).isNotDone();
+        assertThat(anns.token()).isEqualTo(bobs.token());
+        assertThat(failureOf(cached(ns, "/a", "bob").acquireAsync())).isInstanceOf(DeadlockException.class);
+        bobs.close();
+        assertThat(upgrade).isCompleted();
+        assertThat(anns.isHeld()).isTrue();
+        anns.close();
+        upgrade.join().close();
+        assertThat(cluster.leases()).isEmpty();
+    }
+
+    @Test
+    void aWriterMayBecomeAReader() {
+        ReadWriteLock lock = ns.cachedReadWriteLock("/a");
+        lock.writeLock().lock();
+        lock.readLock().lock();
+        lock.writeLock().unlock();
+        granted(others.lease("/a").shared());
+        assertThat(failureOf(tried(others.lease("/a")))).isInstanceOf(LockTimeoutException.class);
+    }
+}
