@@ -34,7 +34,7 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
         /** Another owner needs the cached lease. May be called more than once. */
         default void recalled() {}
 
-        /** @param why null if the client has released it */
+        /** The lease is lost; or the client has released it, if there is no reason. */
         void ended(@Nullable LossReason why);
 
         /** What the application has got for the lease. */
