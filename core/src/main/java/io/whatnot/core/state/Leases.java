@@ -134,7 +134,7 @@ final class Leases {
     /** Turns a grantable request into a lease. The caller has already counted its targets for the session. */
     static Result grant(Step step, WaitingRequest request) {
         State state = step.state;
-        if (Recalls.mayBeCached(state, request)) {
+        if (mayBeCached(state, request)) {
             return grant(step, request, Owner.ofCached(request.id()), Caching.CACHED, step.revision());
         }
         // An owner without a label sends only one request, so it holds nothing yet.
@@ -142,6 +142,13 @@ final class Leases {
                 ? 0
                 : state.locks.coveringToken(request.namespace(), request.targets(), request.owner());
         return grant(step, request, request.owner(), Caching.NONE, token != 0 ? token : step.revision());
+    }
+
+    /** Whether a request that is granted now may be cached: nobody waits for it, and it is no re-entrance. */
+    private static boolean mayBeCached(State state, WaitingRequest request) {
+        return request.cached()
+                && !state.locks.isHeldAgainst(request.namespace(), request.targets(), Owner.ofCached(request.id()))
+                && !state.locks.contention().isAwaited(request.namespace(), request.targets());
     }
 
     static Result grant(Step step, WaitingRequest request, Owner owner, Caching caching, long token) {

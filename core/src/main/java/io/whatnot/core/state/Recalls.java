@@ -27,13 +27,6 @@ import org.jspecify.annotations.Nullable;
 final class Recalls {
     private Recalls() {}
 
-    /** Whether a request that is granted now may be cached: nobody waits for it, and it is no re-entrance. */
-    static boolean mayBeCached(State state, WaitingRequest request) {
-        return request.cached()
-                && !state.locks.isHeldAgainst(request.namespace(), request.targets(), Owner.ofCached(request.id()))
-                && !state.locks.contention().isAwaited(request.namespace(), request.targets());
-    }
-
     /** Recalls all cached leases that keep an owner from these targets. */
     static void recallAgainst(Step step, String namespace, List<Target> targets, Owner owner) {
         for (LeaseId id : step.state.locks.recallable().against(namespace, targets, owner)) {

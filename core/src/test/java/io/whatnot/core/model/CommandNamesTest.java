@@ -43,6 +43,7 @@ final class CommandNamesTest {
             key_revoke Revoke
             key_write Write
             lease_acquire Acquire
+            lease_adopt Adopt
             lease_cancel Cancel
             lease_release Release
             lease_renew Renew

@@ -5,6 +5,7 @@ import io.whatnot.core.model.AccessCommand;
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.Blocker;
+import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.Change;
 import io.whatnot.core.model.ClusterCommand;
@@ -17,6 +18,7 @@ import io.whatnot.core.model.Key;
 import io.whatnot.core.model.KeyCommand;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.Mode;
 import io.whatnot.core.model.NamespaceCommand;
 import io.whatnot.core.model.PasswordHash;
 import io.whatnot.core.model.Permission;
@@ -196,18 +198,37 @@ public final class Generated {
         generate(SessionCommand.Close.class, SessionCommand.Close::new);
         generate(
                 LeaseCommand.Acquire.class,
-                () -> new LeaseCommand.Acquire(
-                        namespace(),
-                        random.nextInt(4) == 0 ? List.of(alphabet.claim()) : alphabet.targets(),
-                        ttl(LeaseCommand.TTL_MILLIS_MIN, LeaseCommand.TTL_MILLIS_MAX),
-                        random.nextLong(LeaseCommand.TTL_MILLIS_MAX + 1),
-                        text(LeaseCommand.LABEL_MAX)));
+                () -> random.nextInt(3) == 0
+                        ? cachedOrCopy()
+                        : new LeaseCommand.Acquire(
+                                namespace(),
+                                random.nextInt(4) == 0 ? List.of(alphabet.claim()) : alphabet.targets(),
+                                ttl(LeaseCommand.TTL_MILLIS_MIN, LeaseCommand.TTL_MILLIS_MAX),
+                                random.nextLong(LeaseCommand.TTL_MILLIS_MAX + 1),
+                                text(LeaseCommand.LABEL_MAX)));
+        generate(LeaseCommand.Adopt.class, () -> new LeaseCommand.Adopt(number() | 1));
         generate(
                 LeaseCommand.Renew.class,
                 () -> new LeaseCommand.Renew(
                         number() | 1, ttl(LeaseCommand.TTL_MILLIS_MIN, LeaseCommand.TTL_MILLIS_MAX)));
         generate(LeaseCommand.Release.class, () -> new LeaseCommand.Release(1 + random.nextLong(1_000)));
         generate(LeaseCommand.Cancel.class, () -> new LeaseCommand.Cancel(1 + random.nextLong(1_000)));
+    }
+
+    private LeaseCommand.Acquire cachedOrCopy() {
+        boolean cached = random.nextBoolean();
+        return new LeaseCommand.Acquire(
+                namespace(),
+                cached ? alphabet.targets() : List.of(new Target(alphabet.path(), Scope.PREFIX, Mode.SHARED)),
+                0,
+                random.nextLong(LeaseCommand.TTL_MILLIS_MAX + 1),
+                text(LeaseCommand.LABEL_MAX),
+                cached,
+                cached ? 0 : number() | 1);
+    }
+
+    private Caching caching() {
+        return List.of(Caching.values()).get(random.nextInt(Caching.values().length));
     }
 
     private void keys() {
@@ -459,7 +480,11 @@ public final class Generated {
         generate(
                 Result.Granted.class,
                 () -> new Result.Granted(
-                        leaseId(), new Token(number()), number(), random.nextBoolean() ? alphabet.path() : null));
+                        leaseId(),
+                        new Token(number()),
+                        number(),
+                        random.nextBoolean() ? alphabet.path() : null,
+                        caching()));
         generate(Result.Queued.class, () -> new Result.Queued(leaseId(), number(), many(this::blocker)));
         generate(Result.Renewed.class, () -> new Result.Renewed(number()));
         generate(
@@ -667,7 +692,8 @@ public final class Generated {
                 text(Request.OWNER_MAX),
                 text(LeaseCommand.LABEL_MAX),
                 number(),
-                number());
+                number(),
+                caching());
     }
 
     private Actor actor() {

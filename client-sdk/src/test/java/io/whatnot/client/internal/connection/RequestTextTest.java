@@ -49,6 +49,7 @@ final class RequestTextTest {
             new SessionCommand.Close(),
             new LeaseCommand.Acquire("shop", List.of(Target.prefix("/a"), Target.element("/b")), 0, 0, ""),
             new LeaseCommand.Renew(5, 0),
+            new LeaseCommand.Adopt(5),
             new LeaseCommand.Release(5),
             new LeaseCommand.Cancel(5),
             new NamespaceCommand.Create("shop"),

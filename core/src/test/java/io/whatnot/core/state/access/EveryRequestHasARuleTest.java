@@ -57,6 +57,7 @@ class EveryRequestHasARuleTest {
             KeyCommand.Revoke denied
             KeyCommand.Write denied adds
             LeaseCommand.Acquire denied adds
+            LeaseCommand.Adopt
             LeaseCommand.Cancel
             LeaseCommand.Release
             LeaseCommand.Renew
