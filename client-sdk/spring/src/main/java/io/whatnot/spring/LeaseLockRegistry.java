@@ -15,10 +15,24 @@ import org.springframework.integration.support.locks.LockRegistry;
 @SuppressWarnings("rawtypes") // it has a type parameter from Spring Integration 7 on
 public final class LeaseLockRegistry implements LockRegistry {
     private final Namespace namespace;
+    private final boolean cached;
 
     /** Locks in that namespace. */
     public LeaseLockRegistry(Namespace namespace) {
+        this(namespace, false);
+    }
+
+    private LeaseLockRegistry(Namespace namespace, boolean cached) {
         this.namespace = namespace;
+        this.cached = cached;
+    }
+
+    /**
+     * A registry of {@linkplain Namespace#cachedLock cached locks}: while no other process wants a key, locking it again sends no
+     * request. A key is the same lock in cached and other registries.
+     */
+    public static LeaseLockRegistry cached(Namespace namespace) {
+        return new LeaseLockRegistry(namespace, true);
     }
 
     /**
@@ -29,6 +43,7 @@ public final class LeaseLockRegistry implements LockRegistry {
      */
     @Override
     public Lock obtain(Object key) {
-        return namespace.lock(KeyPath.below("/locks", key.toString()));
+        String path = KeyPath.below("/locks", key.toString());
+        return cached ? namespace.cachedLock(path) : namespace.lock(path);
     }
 }

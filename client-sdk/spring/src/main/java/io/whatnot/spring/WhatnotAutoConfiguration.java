@@ -21,7 +21,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 
 /** Makes the beans that the application has not made itself. */
 @AutoConfiguration
-@EnableConfigurationProperties({WhatnotProperties.class, ElasticProperties.class})
+@EnableConfigurationProperties({WhatnotProperties.class, ElasticProperties.class, CachedLeasesProperties.class})
 public class WhatnotAutoConfiguration {
     /** For Spring. */
     public WhatnotAutoConfiguration() {}
@@ -32,6 +32,7 @@ public class WhatnotAutoConfiguration {
     NamespaceManager whatnot(
             WhatnotProperties properties,
             ElasticProperties elastic,
+            CachedLeasesProperties cachedLeases,
             ObjectProvider<Peers> peersBean,
             Environment environment,
             ApplicationEventPublisher events,
@@ -44,6 +45,7 @@ public class WhatnotAutoConfiguration {
             builder.name(application);
         }
         properties.applyTo(builder);
+        cachedLeases.applyTo(builder);
         Optional<Peers> peers = properties.isLocal()
                 ? Optional.empty()
                 : Optional.ofNullable(peersBean.getIfAvailable()).or(elastic.peers()::create);
@@ -69,11 +71,12 @@ public class WhatnotAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(LockRegistry.class)
     @ConditionalOnProperty("whatnot.namespace")
+    @EnableConfigurationProperties(LockRegistryProperties.class)
     static class ForSpringIntegration {
         @Bean
         @ConditionalOnMissingBean(LockRegistry.class)
-        LeaseLockRegistry whatnotLockRegistry(Namespace namespace) {
-            return new LeaseLockRegistry(namespace);
+        LeaseLockRegistry whatnotLockRegistry(Namespace namespace, LockRegistryProperties properties) {
+            return properties.cached() ? LeaseLockRegistry.cached(namespace) : new LeaseLockRegistry(namespace);
         }
     }
 

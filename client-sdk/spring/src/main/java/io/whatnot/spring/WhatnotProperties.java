@@ -116,7 +116,7 @@ public record WhatnotProperties(
         return Credentials.password(user, password);
     }
 
-    private static void requireBetween(String property, Duration value, Duration min, Duration max) {
+    static void requireBetween(String property, Duration value, Duration min, Duration max) {
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
             throw new WrongPropertyException(
                     property + " is " + text(value) + ", but must be from " + text(min) + " to " + text(max),

@@ -62,6 +62,22 @@ final class LocksTest {
     }
 
     @Test
+    void aCachedLockNeedsNoClusterUntilAnotherProcessWantsIt() {
+        Lock here = LeaseLockRegistry.cached(a).obtain("order");
+        Lock there = new LeaseLockRegistry(b).obtain("order");
+        assertThat(here.tryLock()).isTrue();
+        here.unlock();
+        cluster.partition(first);
+        assertThat(here.tryLock()).isTrue();
+        here.unlock();
+        cluster.heal(first);
+        cluster.pass(Duration.ofSeconds(1));
+
+        assertThat(there.tryLock()).isTrue();
+        assertThat(here.tryLock()).isFalse();
+    }
+
+    @Test
     void aKeyThatIsEmptyOrTooLongIsRefused() {
         LeaseLockRegistry locks = new LeaseLockRegistry(a);
         assertThatThrownBy(() -> locks.obtain("")).isInstanceOf(PathException.class);

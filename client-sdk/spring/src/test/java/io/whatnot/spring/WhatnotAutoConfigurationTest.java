@@ -8,6 +8,7 @@ import io.whatnot.client.LossReason;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.ElementView;
+import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Value;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -76,6 +78,44 @@ final class WhatnotAutoConfigurationTest {
             assertThat(context).hasSingleBean(LeaseLockRegistry.class);
             assertThat(context).hasSingleBean(LeaseLockProvider.class);
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"whatnot.name=plain, 0", "whatnot.lock-registry.cached=true, 1"})
+    void aPropertyMakesTheRegistryKeepItsLeases(String property, int kept) {
+        application.withPropertyValues("whatnot.namespace=shop", property).run(context -> {
+            lockAndUnlock(context);
+            assertThat(heldLocks(context)).isEqualTo(kept);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"whatnot.cached-leases.idle-max=0", "whatnot.cached-leases.idle-time=100ms"})
+    void propertiesBoundTheIdleLeases(String property) {
+        application
+                .withPropertyValues("whatnot.namespace=shop", "whatnot.lock-registry.cached=true")
+                .withPropertyValues("whatnot.cached-leases.idle-time=1h")
+                .withPropertyValues(property)
+                .run(context -> {
+                    lockAndUnlock(context);
+                    while (heldLocks(context) > 0) {
+                        Thread.sleep(10);
+                    }
+                    assertThat(heldLocks(context)).isZero();
+                });
+    }
+
+    private static void lockAndUnlock(ApplicationContext context) {
+        Lock lock = context.getBean(LeaseLockRegistry.class).obtain("order");
+        assertThat(lock.tryLock()).isTrue();
+        lock.unlock();
+    }
+
+    private static int heldLocks(ApplicationContext context) throws InterruptedException {
+        return context.getBean(Namespace.class)
+                .locks("/locks", Scope.PREFIX)
+                .held()
+                .size();
     }
 
     @Test
@@ -235,6 +275,8 @@ final class WhatnotAutoConfigurationTest {
             whatnot.endpoints=http://a:7400   | whatnot.endpoints is "http://a:7400"       | leave out "http://"
             whatnot.session-ttl=5ms           | whatnot.session-ttl is 5ms, but must be from 1s to 1h | Set whatnot.session-ttl to a time
             whatnot.request-timeout=0s        | whatnot.request-timeout is 0ms             | or leave it out for the default
+            whatnot.cached-leases.idle-max=-1 | whatnot.cached-leases.idle-max is -1, but must be from 0 to 10000 | or leave it out for the default
+            whatnot.cached-leases.idle-time=5 | whatnot.cached-leases.idle-time is 5ms, but must be from 100ms to 24h | or leave it out for the default
             whatnot.namespace=a/b             | whatnot.namespace is "a/b"                 | Choose another name
             whatnot.cluster=0123456789012345678901234567890123456789012345678901234567890123 | whatnot.cluster is "0123456789012345678901234567890123456789012345678901234567890123": the name of a cluster has at most 63 | Set whatnot.cluster to the name that the nodes have
             whatnot.user=ann                  | only one of whatnot.user and whatnot.password is set | Set both
