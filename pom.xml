@@ -28,6 +28,7 @@
     <module>raft-node/embedded</module>
     <module>client-sdk/testing</module>
     <module>client-sdk/hessian</module>
+    <module>client-sdk/cache</module>
     <module>client-sdk/spring</module>
     <module>client-sdk/cli</module>
     <module>client-sdk/samples</module>
@@ -59,6 +60,8 @@
     <!-- The WebJars of 10.26.5 to 10.28.1 have CVE-2026-22028. .lint/package.json has the same version, for its types. -->
     <preact.version>10.26.4</preact.version>
     <htm.version>3.1.1</htm.version>
+    <!-- Spring Boot sets its own version, so use only what Caffeine 3.1 has. -->
+    <caffeine.version>3.2.2</caffeine.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>3.30.17</jline.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -134,6 +137,7 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>${preact.version}</version></dependency>
       <dependency><groupId>org.mvnpm</groupId><artifactId>htm</artifactId><version>${htm.version}</version></dependency>
+      <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>${caffeine.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>

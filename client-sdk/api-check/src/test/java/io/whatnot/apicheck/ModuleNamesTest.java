@@ -20,6 +20,7 @@ final class ModuleNamesTest {
             "core: io.whatnot.core",
             "client-sdk: io.whatnot.client",
             "raft-node: io.whatnot.node",
+            "cache: io.whatnot.cache",
             "cli: io.whatnot.cli",
             "embedded: io.whatnot.embedded",
             "hessian: io.whatnot.hessian",

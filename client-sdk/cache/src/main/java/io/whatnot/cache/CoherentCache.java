@@ -1,0 +1,247 @@
+package io.whatnot.cache;
+
+import io.whatnot.client.DeadlockException;
+import io.whatnot.client.LeaseContext;
+import io.whatnot.client.Namespace;
+import io.whatnot.client.WhatnotException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cache in the memory of this process, which is coherent with the caches of the same path in all other processes.
+ *
+ * <pre>{@code
+ * CoherentCache<Long, Product> products = CoherentCache.in(shop, "/products").maximumSize(1_000_000).build(database::load);
+ * Product product = products.get(42L);
+ * products.update(42L, () -> database.save(changed));
+ * }</pre>
+ *
+ * <p><b>When {@link #update} or {@link #invalidate} has returned in any process, no read that begins later, in any process, returns a
+ * value whose load began before that call.</b> The loader must therefore read current data: not from a replica that lags, nor from an
+ * older transaction.
+ *
+ * <p>Keys map to 256 stripes, by the hash of their {@linkplain KeyText text}. A process serves an entry only while it holds a cached,
+ * shared lease on its stripe. Without the lease, a read calls the loader and stores nothing, so reads need no cluster. Writes do.
+ * Neither keys nor values go to the cluster. Null is a value like any other. Safe for any number of threads.
+ *
+ * @param <K> the type of keys
+ * @param <V> the type of values
+ */
+public interface CoherentCache<K, V extends @Nullable Object> {
+    /**
+     * Begins to build a cache. It uses the paths below {@code PATH/coherent-cache}, and needs the rights READ, WRITE, DELETE and LOCK
+     * there. Its writes wait for any lease on a prefix of these paths, also for one of the calling thread.
+     */
+    static Builder<Object> in(Namespace namespace, String path) {
+        return new Builder<>(new Settings(namespace, path));
+    }
+
+    // ---- reading
+
+    /**
+     * Returns the value, from the cache's loader if necessary. See {@link #get(Object, Loader)}.
+     *
+     * @throws IllegalStateException if the cache was built without a loader
+     */
+    V get(K key);
+
+    /**
+     * Returns the value, from this loader if necessary. The loader runs in the calling thread, and may use the cache. Threads that
+     * miss the same key share a load. The loader's exceptions reach its caller, checked ones in a {@link
+     * java.util.concurrent.CompletionException}. No failure of the cluster does.
+     *
+     * @throws IllegalArgumentException if the key has no {@linkplain KeyText text}
+     */
+    V get(K key, Loader<? super K, ? extends V> loader);
+
+    /** Returns the value if the cache may serve it, and otherwise null. */
+    @Nullable
+    V getIfPresent(K key);
+
+    /** Looks a key up, for a caller that loads the value itself after a miss. */
+    Lookup<V> lookup(K key);
+
+    // ---- writing
+
+    /**
+     * Runs an action that changes the data of a key, while no process serves the key. The action must commit its change. If it throws
+     * an exception, the key is invalidated all the same. Meanwhile other writes of the stripe wait, and its reads call the loader.
+     *
+     * <p>The action may use the cache; its reads store nothing. A write inside it can meet another thread's, even with other keys, and
+     * get a {@link DeadlockException}. {@link #updateAll} avoids that.
+     *
+     * @throws WhatnotException if the lease was not granted, and the action has not run. With the code LEASE_LOST and the outcome
+     *     UNKNOWN, the action has run, but the lease was lost and the key could not be invalidated again: repeat {@link #invalidate}
+     * @throws InterruptedException if interrupted before the action began
+     */
+    <E extends Exception> void update(K key, Action<E> action) throws E, InterruptedException;
+
+    /** Like {@link #update(Object, Action)}, for an action that needs the lease, for its token for example, or has a result. */
+    <T extends @Nullable Object, E extends Exception> T update(K key, LeasedAction<T, E> action)
+            throws E, InterruptedException;
+
+    /** Like {@link #update(Object, Action)}, for several keys. With more than 16 stripes, it locks the whole cache meanwhile. */
+    <E extends Exception> void updateAll(Collection<? extends K> keys, Action<E> action) throws E, InterruptedException;
+
+    /**
+     * Makes all processes drop a key whose data has been changed already. An interrupt does not end the call, and stays set.
+     *
+     * @throws WhatnotException if it has failed. Processes may then serve the old value, so repeat the call
+     */
+    void invalidate(K key);
+
+    /** Like {@link #invalidate}, for several keys. */
+    void invalidateAll(Collection<? extends K> keys);
+
+    /** Like {@link #invalidate}, for all keys. */
+    void invalidateAll();
+
+    /** The counts of this process, since the cache was built. */
+    Stats stats();
+
+    /**
+     * Loads the value of a key.
+     *
+     * @param <K> the type of keys
+     * @param <V> the type of values
+     */
+    @FunctionalInterface
+    interface Loader<K, V extends @Nullable Object> {
+        /** Returns the current value, which may be null. */
+        V load(K key) throws Exception;
+    }
+
+    /**
+     * Changes the data.
+     *
+     * @param <E> the type of its checked exception
+     */
+    @FunctionalInterface
+    interface Action<E extends Exception> {
+        /** Makes the change, and commits it. */
+        void run() throws E;
+    }
+
+    /**
+     * Changes the data, and knows the lease of the write.
+     *
+     * @param <T> the type of its result
+     * @param <E> the type of its checked exception
+     */
+    @FunctionalInterface
+    interface LeasedAction<T extends @Nullable Object, E extends Exception> {
+        /** Makes the change, and commits it. The cache releases the lease. */
+        T run(LeaseContext lease) throws E;
+    }
+
+    /**
+     * A hit with its value, or a miss with the permission to store one. It holds no lease, so it need not be completed.
+     *
+     * @param <V> the type of values
+     */
+    interface Lookup<V extends @Nullable Object> {
+        /** Whether the cache had a value. */
+        boolean isHit();
+
+        /**
+         * The value of a hit.
+         *
+         * @throws IllegalStateException after a miss
+         */
+        V value();
+
+        /**
+         * Offers a value whose load began after the lookup. The cache never serves it if the key was written since the lookup. Does
+         * nothing after a hit, or a second time. Any thread may call it.
+         */
+        void store(V value);
+    }
+
+    /**
+     * What a cache has done.
+     *
+     * @param hits the reads that got a stored value
+     * @param misses all other reads
+     * @param loadsWithoutLease the misses that could store nothing: during a write of the stripe, or without the cluster
+     * @param droppedStripes how often the process dropped a whole stripe, because it could not learn which keys were written
+     * @param size the approximate number of entries, including outdated ones that are not yet replaced or evicted
+     */
+    record Stats(long hits, long misses, long loadsWithoutLease, long droppedStripes, long size) {
+        /** The share of hits among the reads; 1 if there was none. */
+        public double hitRate() {
+            return hits + misses == 0 ? 1 : (double) hits / (hits + misses);
+        }
+    }
+
+    /**
+     * The options of a cache. Only {@link #keyText} must be the same in all processes.
+     *
+     * @param <K> the most general type of keys
+     */
+    final class Builder<K> {
+        private final Settings settings;
+
+        private Builder(Settings settings) {
+            this.settings = settings;
+        }
+
+        /** The most entries. Default: 10,000. */
+        public Builder<K> maximumSize(long entries) {
+            settings.maximumSize(entries);
+            return this;
+        }
+
+        /** Drops an entry this long after its load. That also limits the harm of a change that bypasses the cache. Default: never. */
+        public Builder<K> expireAfterWrite(Duration time) {
+            settings.expireAfterWrite(time);
+            return this;
+        }
+
+        /** Drops an entry this long after its last use. Default: never. */
+        public Builder<K> expireAfterAccess(Duration time) {
+            settings.expireAfterAccess(time);
+            return this;
+        }
+
+        /**
+         * How long a read waits for the lease of its stripe, before it loads without one. After a wait in vain, reads don't wait until
+         * the cluster has granted a lease again. 0 to a day. Default: 50 ms.
+         */
+        public Builder<K> readWait(Duration time) {
+            settings.readWait(time);
+            return this;
+        }
+
+        /**
+         * How long a write waits for readers and other writers. A crashed reader delays it until the reader's session ends. 1 ms to a
+         * day. Default: a minute.
+         */
+        public Builder<K> writeWait(Duration time) {
+            settings.writeWait(time);
+            return this;
+        }
+
+        /** Gives keys their text. Equal keys must have the same text in all processes and versions. Default: {@link KeyText#of}. */
+        @SuppressWarnings("unchecked") // the built cache takes only such keys
+        public <T extends K> Builder<T> keyText(Function<? super T, String> text) {
+            settings.keyText((Function<Object, String>) text);
+            return (Builder<T>) this;
+        }
+
+        /** Builds a cache with a loader. Sends no request. */
+        public <T extends K, V extends @Nullable Object> CoherentCache<T, V> build(
+                Loader<? super T, ? extends V> loader) {
+            return new CaffeineCache<>(settings, loader);
+        }
+
+        /** Builds a cache whose reads bring their own loader. Sends no request. */
+        public <T extends K, V extends @Nullable Object> CoherentCache<T, V> build() {
+            return build(key -> {
+                throw new IllegalStateException(
+                        "this cache has no loader; call get(key, loader), or give build a loader");
+            });
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.whatnot.cache;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.whatnot.client.Namespace;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The options of a builder, checked. A cache reads them only while it is built. */
+final class Settings {
+    private static final Duration WAIT_MAX = Duration.ofDays(1);
+
+    final Namespace namespace;
+    final String path;
+    long maximumSize = 10_000;
+    Duration readWait = Duration.ofMillis(50);
+    Duration writeWait = Duration.ofMinutes(1);
+    Function<Object, String> keyText = KeyText::of;
+
+    private @Nullable Duration expireAfterWrite;
+    private @Nullable Duration expireAfterAccess;
+
+    Settings(Namespace namespace, String path) {
+        this.namespace = Objects.requireNonNull(namespace, "the namespace is null");
+        this.path = Objects.requireNonNull(path, "the path is null");
+    }
+
+    void maximumSize(long entries) {
+        require(entries >= 0, "maximumSize", entries, "0 or more");
+        maximumSize = entries;
+    }
+
+    void expireAfterWrite(Duration time) {
+        require(!time.isNegative(), "expireAfterWrite", time, "0 or more");
+        expireAfterWrite = time;
+    }
+
+    void expireAfterAccess(Duration time) {
+        require(!time.isNegative(), "expireAfterAccess", time, "0 or more");
+        expireAfterAccess = time;
+    }
+
+    void readWait(Duration time) {
+        require(!time.isNegative() && time.compareTo(WAIT_MAX) <= 0, "readWait", time, "from 0 to a day");
+        readWait = time;
+    }
+
+    void writeWait(Duration time) {
+        boolean isInRange = time.compareTo(Duration.ofMillis(1)) >= 0 && time.compareTo(WAIT_MAX) <= 0;
+        require(isInRange, "writeWait", time, "from 1 ms to a day");
+        writeWait = time;
+    }
+
+    void keyText(Function<Object, String> text) {
+        keyText = Objects.requireNonNull(text, "keyText is null");
+    }
+
+    private void require(boolean holds, String option, Object value, String rule) {
+        if (!holds) {
+            throw new IllegalArgumentException(
+                    option + " of the cache " + path + " is " + value + ", but must be " + rule);
+        }
+    }
+
+    Caffeine<Object, Object> caffeine() {
+        Caffeine<Object, Object> caffeine = Caffeine.newBuilder().maximumSize(maximumSize);
+        if (expireAfterWrite != null) {
+            caffeine = caffeine.expireAfterWrite(expireAfterWrite);
+        }
+        if (expireAfterAccess != null) {
+            caffeine = caffeine.expireAfterAccess(expireAfterAccess);
+        }
+        return caffeine;
+    }
+}

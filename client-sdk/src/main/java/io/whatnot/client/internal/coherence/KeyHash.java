@@ -1,0 +1,26 @@
+package io.whatnot.client.internal.coherence;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/**
+ * What the cluster learns of a key. Readers and writers of all versions must agree on it, so it can never change.
+ *
+ * @param stripe the first byte of the SHA-256 of the key's text in UTF-8
+ * @param bits the next four bytes, which tell the keys of a stripe apart
+ */
+public record KeyHash(int stripe, int bits) {
+    public static final int STRIPES = 256;
+
+    public static KeyHash of(String text) {
+        try {
+            ByteBuffer digest =
+                    ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+            return new KeyHash(Byte.toUnsignedInt(digest.get()), digest.getInt());
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError("every JVM has SHA-256", e);
+        }
+    }
+}
