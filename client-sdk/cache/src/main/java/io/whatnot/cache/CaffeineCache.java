@@ -63,7 +63,7 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
 
     private V getSlowly(K key, Loader<? super K, ? extends V> loader) {
         KeyHash hash = hash(key);
-        Entry<V> hit = hitUnderLease(key, hash);
+        Entry<V> hit = hitUnderLease(key, hash, true);
         if (hit != null) {
             return hit.value();
         }
@@ -75,20 +75,29 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
     public @Nullable V getIfPresent(K key) {
         Entry<V> hit = hit(key);
         if (hit == null) {
-            hit = hitUnderLease(key, hash(key));
+            hit = hitUnderLease(key, hash(key), true);
         }
         return hit == null ? null : hit.value();
     }
 
     @Override
     public Lookup<V> lookup(K key) {
+        return lookup(key, true);
+    }
+
+    @Override
+    public Lookup<V> lookupNow(K key) {
+        return lookup(key, false);
+    }
+
+    private Lookup<V> lookup(K key, boolean mayWait) {
         Entry<V> hit = hit(key);
         if (hit != null) {
             return new Hit<>(hit.value());
         }
         KeyHash hash = hash(key);
-        hit = hitUnderLease(key, hash);
-        return hit != null ? new Hit<>(hit.value()) : new Miss(key, beginLoad(hash));
+        hit = hitUnderLease(key, hash, mayWait);
+        return hit != null ? new Hit<>(hit.value()) : new Miss(key, hash, beginLoad(hash));
     }
 
     private @Nullable Entry<V> hit(K key) {
@@ -101,8 +110,10 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
     }
 
     /** Looks again, because a new lease may prove that the entry is still current. */
-    private @Nullable Entry<V> hitUnderLease(K key, KeyHash hash) {
-        if (Caller.current().writer() == null) { // a writer may hold the stripe itself
+    private @Nullable Entry<V> hitUnderLease(K key, KeyHash hash, boolean mayWait) {
+        if (!mayWait) {
+            coherence.cover(hash);
+        } else if (Caller.current().writer() == null) { // a writer may hold the stripe itself
             waits.await(coherence, hash);
         }
         Entry<V> hit = hit(key);
@@ -265,14 +276,26 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
 
         @Override
         public void store(V ignored) {}
+
+        @Override
+        public boolean canStore() {
+            return false;
+        }
+
+        @Override
+        public boolean isUnwrittenSince(long nanoTime) {
+            return false;
+        }
     }
 
     private final class Miss implements Lookup<V> {
         private final K key;
+        private final KeyHash hash;
         private final AtomicReference<@Nullable Entry<V>> unfilled;
 
-        Miss(K key, @Nullable Entry<V> entry) {
+        Miss(K key, KeyHash hash, @Nullable Entry<V> entry) {
             this.key = key;
+            this.hash = hash;
             this.unfilled = new AtomicReference<>(entry);
         }
 
@@ -292,6 +315,17 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
             if (entry != null) {
                 CaffeineCache.this.store(key, entry.fill(value));
             }
+        }
+
+        @Override
+        public boolean canStore() {
+            Entry<V> entry = unfilled.get();
+            return entry != null && entry.isCurrent();
+        }
+
+        @Override
+        public boolean isUnwrittenSince(long nanoTime) {
+            return coherence.coversSince(hash, nanoTime);
         }
     }
 }

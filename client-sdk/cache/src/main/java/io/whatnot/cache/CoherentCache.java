@@ -63,6 +63,9 @@ public interface CoherentCache<K, V extends @Nullable Object> {
     /** Looks a key up, for a caller that loads the value itself after a miss. */
     Lookup<V> lookup(K key);
 
+    /** Like {@link #lookup}, but never blocks. It asks for a missing lease in the background, and that miss can store nothing. */
+    Lookup<V> lookupNow(K key);
+
     // ---- writing
 
     /**
@@ -157,6 +160,15 @@ public interface CoherentCache<K, V extends @Nullable Object> {
          * nothing after a hit, or a second time. Any thread may call it.
          */
         void store(V value);
+
+        /** Whether this is a miss whose value the cache would serve if it were stored now. */
+        boolean canStore();
+
+        /**
+         * Whether it is certain that no write of the key has run since this {@link System#nanoTime}. Then you may also store a value
+         * from a database transaction that began at that time, before the lookup. False after a hit.
+         */
+        boolean isUnwrittenSince(long nanoTime);
     }
 
     /**

@@ -58,4 +58,29 @@ final class CoherentCacheTest extends Processes {
         assertThat(reader.lookup(KEY).isHit()).isFalse();
         assertThat(reader.lookup(NEIGHBOUR).value()).isEqualTo("kept");
     }
+
+    @Test
+    void aMissKnowsWhetherAnOlderSnapshotIsGoodEnough() {
+        reader.get(NEIGHBOUR);
+        long snapshot = System.nanoTime();
+        CoherentCache.Lookup<String> before = reader.lookup(KEY);
+        assertThat(before.isUnwrittenSince(snapshot)).isTrue();
+        assertThat(before.canStore()).isTrue();
+
+        writer.invalidate(KEY);
+
+        CoherentCache.Lookup<String> after = reader.lookup(KEY);
+        assertThat(before.canStore()).isFalse();
+        assertThat(after.canStore()).isTrue();
+        assertThat(after.isUnwrittenSince(snapshot)).isFalse();
+    }
+
+    @Test
+    void lookupNowAsksForTheLeaseInTheBackground() {
+        cluster.pause(readerClient);
+        assertThat(reader.lookupNow(KEY).canStore()).isFalse();
+
+        cluster.resume(readerClient);
+        until(() -> reader.lookupNow(KEY).canStore());
+    }
 }

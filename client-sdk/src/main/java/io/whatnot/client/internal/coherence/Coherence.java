@@ -82,6 +82,12 @@ public final class Coherence {
         return lines.get(key.stripe()).stripe.term().stamp().isValid();
     }
 
+    /** Whether the client has covered the key without a break since this time of its clock. */
+    public boolean coversSince(KeyHash key, long nanos) {
+        Stripe.Term term = lines.get(key.stripe()).stripe.term();
+        return term.beganNanos() - nanos < 0 && term.stamp().isValid();
+    }
+
     /**
      * Asks for the lease of the key's stripe, unless the client holds it or has asked already. Returns the latest attempt, which has
      * ended during a pause after failures.
@@ -161,7 +167,7 @@ public final class Coherence {
             // If the lease has ended meanwhile, the notes may show a write that is still running.
             boolean hasSucceeded = renewal != null && renewal.stamp().isValid();
             if (renewal != null && hasSucceeded) {
-                listener.termBegan(stripe.begin(renewal.stamp(), renewal.reading()));
+                listener.termBegan(stripe.begin(renewal.stamp(), renewal.reading(), clockNanos.getAsLong()));
             }
             synchronized (this) {
                 isAsking = false;

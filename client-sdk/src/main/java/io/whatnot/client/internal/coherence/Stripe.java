@@ -15,11 +15,11 @@ final class Stripe {
      *
      * @param oldestKept entries of earlier terms are outdated
      */
-    record Term(long number, LeaseStamp stamp, long oldestKept) {}
+    record Term(long number, LeaseStamp stamp, long oldestKept, long beganNanos) {}
 
     private final int slots;
 
-    private volatile Term term = new Term(0, () -> false, 0);
+    private volatile Term term = new Term(0, () -> false, 0, 0);
     /** For each slot, the first term after its latest write. Null until the first write. */
     private volatile @Nullable AtomicLongArray firstTermAfterWrite;
     /** The notes at the beginning of the term; null if they are unknown. */
@@ -45,14 +45,15 @@ final class Stripe {
      *
      * @param found the notes under this lease; null if they could not be read
      */
-    synchronized boolean begin(LeaseStamp stamp, @Nullable Reading found) {
+    synchronized boolean begin(LeaseStamp stamp, @Nullable Reading found, long nowNanos) {
         long number = term.number + 1;
         List<Notes.Write> writes = reading == null || found == null ? null : found.writesSince(reading);
         if (writes != null) {
             writes.forEach(write -> drop(write.bits(), number));
         }
         reading = found;
-        term = new Term(number, stamp, writes == null ? number : term.oldestKept); // last: it publishes the drops
+        long oldestKept = writes == null ? number : term.oldestKept;
+        term = new Term(number, stamp, oldestKept, nowNanos); // last: it publishes the drops
         return writes == null && number > 1;
     }
 
