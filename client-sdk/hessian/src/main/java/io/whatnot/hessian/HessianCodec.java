@@ -16,6 +16,8 @@ import java.io.IOException;
  * Instant}, {@code Duration}, {@code LocalDate}, {@code LocalTime}, {@code LocalDateTime}, {@code Collection}, {@code List}, {@code Set}, {@code Map}, and
  * arrays of these. Lists are read as {@code ArrayList}, sets as {@code HashSet}, maps as {@code HashMap}. An object that is there twice is read
  * as two.
+ *
+ * <p>Hessian 2 is not used, because the library's reader for it allocates as many fields as the input claims to have.
  */
 public final class HessianCodec {
     /** How deep objects may be nested. */

@@ -13,6 +13,8 @@ import java.util.function.LongSupplier;
  *
  * <p>A thread that never sleeps keeps its core, and on a machine with few cores, urgent threads then wait for 10 ms or
  * more. Java's thread priorities don't help, because they have no effect on Linux by default. Not thread-safe.
+ *
+ * <p>A node writes its snapshots through this stream, unless its log is nearly full.
  */
 public final class PacedOutputStream extends FilterOutputStream {
     private static final long TURN_NANOS = 1_000_000;

@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Anything that arrives on the old connection ends the check. An idle connection costs nothing. All steps run on the
  * scheduler.
+ *
+ * <p>The keep-alive of gRPC waits at least 10 s, which is a session's whole ttl. A shorter time-out alone would cut the
+ * connections and snapshot transfers of a node that is only slow or paused.
  */
 final class SilenceCheck {
     private static final Logger LOG = LoggerFactory.getLogger(SilenceCheck.class);

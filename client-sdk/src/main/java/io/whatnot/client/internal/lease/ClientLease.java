@@ -27,7 +27,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A lease that was granted to this client. */
+/**
+ * A lease that was granted to this client.
+ *
+ * <p>{@code isHeld} never returns true after it has returned false. The client gives up the lease at that moment, even
+ * if a delayed answer would have proven that it was still held.
+ */
 sealed class ClientLease extends HeldLease permits ClientClaim {
     /** Hears what becomes of a lease, under the client lock. */
     interface Observer {

@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Each epoch has its own pairs, because cluster time may restart in a new epoch. A deadline from a past epoch keeps
  * the last bound that it had in that epoch.
+ *
+ * <p>Each session has its own object, because the next session may belong to a cluster whose time has started again.
  */
 public final class TimeBound {
     /** How many epochs are kept. Epochs are as rare as a total loss of state, so older deadlines have passed. */

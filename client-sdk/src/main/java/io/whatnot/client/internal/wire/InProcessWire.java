@@ -11,7 +11,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Streams to an engine in this process. Frames are delivered synchronously, on the sender's thread. */
+/**
+ * Streams to an engine in this process. Frames are delivered synchronously, on the sender's thread.
+ *
+ * <p>This is one reason why the SDK sends nothing while it holds its lock.
+ */
 public final class InProcessWire implements Wire {
     /** The endpoint name of the in-process engine. */
     public static final String ENDPOINT = "in-process";

@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * Forwards requests from a follower to the leader. The follower acts as a client on one control stream. It attaches to
  * its clients' sessions with their secrets, which it reads from the state. So the leader need not trust the follower
  * about sessions, and no second protocol is needed.
+ *
+ * <p>The leader does trust a follower about the user that the follower has authenticated.
  */
 public final class LeaderLink {
     private static final String NO_TIME = "this node has not reached the epoch of the session yet";

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Waits that still go on are not stored: a query reads them from the state. A node that has just started records
  * nothing until it has caught up, because it can't know the time of day of the entries that it replays.
+ *
+ * <p>The state machine emits a {@code QueueEvent} when a wait ends, or a lease that a request has waited for. This
+ * class keeps these outside the state.
  */
 public final class WaitHistory {
     /** The share of the bytes that is for the positions of waiting requests, and the size of one. */

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Changes have consecutive positions, and lie in chunks. A copy for an edit owns the chunks at both ends, and shares
  * those between them. So adding or dropping a change is one store into an array.
+ *
+ * <p>A state for each revision would copy tree nodes for each put. Versions for each key would keep deleted keys in the
+ * map, and make counting slow.
  */
 public final class KeyHistory {
     /** The estimated size of a change, without the records that it refers to. */

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * locking (1976). A node exists while there is a lock or request at or below it.
  *
  * <p>The edit that created a node changes it in place; any other edit copies it.
+ *
+ * <p>Another owner holds a lock below a prefix if there are more conflicting locks than the requesting owner holds.
  */
 final class LockNode {
     private static final OrderedMap<String, LockNode> NO_CHILDREN = OrderedMap.empty(SubPath::compareNames);

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A lookup costs O(depth), and a listing adds the size of its result. Changes copy the path from the root once per
  * log entry.
+ *
+ * <p>A missing namespace is treated like an empty one, and created only when a command will succeed.
  */
 public final class Elements {
     /** The estimated size of a namespace, without its name and elements. */

@@ -7,7 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The pruning policies of all namespaces. The nearest one at or above a path is in force there. */
+/**
+ * The pruning policies of all namespaces. The nearest one at or above a path is in force there.
+ *
+ * <p>In a namespace with policies, each element stores the time of its last activity, which adds O(depth) to a change
+ * or a lock. Each policy has one deadline, of kind SWEEP. When it fires, {@link IdleSearch} walks the policy's
+ * elements, and stores its position in the state.
+ */
 public final class Policies {
     /** The estimated size of a policy and its deadline, without strings. */
     private static final long POLICY_BYTES = 600;

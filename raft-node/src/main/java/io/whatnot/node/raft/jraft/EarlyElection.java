@@ -21,6 +21,8 @@ import org.slf4j.LoggerFactory;
  * order of their names. A follower refuses its pre-vote to a later one whose log is as long as its own, and pauses
  * after it has granted one. Of two followers, only one can thus become a candidate. All this lasts for one election
  * time-out; then the usual rules apply alone.
+ *
+ * <p>Closed connections alone start no election, because a proxy that restarts closes them too.
  */
 public final class EarlyElection {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyElection.class);

@@ -10,6 +10,10 @@ import java.util.concurrent.TimeUnit;
  * Transfers leadership, so that the cluster need not wait for an election timeout when its leader stops. JRaft stops
  * reporting the node as leader once the transfer begins. But the node must keep running until its successor has caught
  * up and been asked to take over.
+ *
+ * <p>A new leader serves no client until it has applied all committed entries. So the successor is the first voter that
+ * has applied its log and has not just restarted. If none is ready soon, JRaft chooses the follower with the longest
+ * log. If the hand-over fails, the leader stops anyway, and the others hold an election.
  */
 public final class HandOver {
     private static final long TRANSFER_MILLIS = 2_000;

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What an {@link EarlyElection} needs of JRaft. JRaft has no public way to let a leader time out early: its {@code
  * TimeoutNow} skips the pre-vote. So this class uses two private members of {@link NodeImpl}.
+ *
+ * <p>{@code EarlyElectionClusterTest} checks them for a new version of JRaft.
  */
 public final class JRaftFollower implements EarlyElection.Follower {
     private static final long PING_MILLIS = 1_000;

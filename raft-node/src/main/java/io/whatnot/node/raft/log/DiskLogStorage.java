@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * JRaft's log on disk, in RocksDB. An entry is synced before its append returns, and so before it is acknowledged. A
  * configuration is saved in the metadata before its entry is appended. Opening the log reads every entry once, and
  * refuses the whole log if an entry is missing or corrupt. A failed write stops the node.
+ *
+ * <p>Only the end of the last write may be missing, because the node has not acknowledged it.
  */
 final class DiskLogStorage implements SizedLogStorage {
     private final Path folder;

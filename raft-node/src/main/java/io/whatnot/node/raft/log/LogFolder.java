@@ -15,6 +15,10 @@ import java.util.stream.Stream;
  * The folder with a node's durable log and snapshots, and a file that names their owner. The node uses them only if
  * they are <em>whole</em>: they contain everything that it ever acknowledged. They are not whole while a node with lost
  * state is catching up. If the node stops during that time, it restarts with an empty log.
+ *
+ * <p>The folder contains {@code entries} (RocksDB), {@code snapshots} and the file {@code owner}. A log belongs to the
+ * node if it has the nonce of the metadata, and is up to date if it has the number of the last start. After a loss of
+ * state, it is whole when it contains the entry {@code Rejoined}, or the epoch that this node has begun.
  */
 final class LogFolder {
     /** The name of this folder inside the data folder. */

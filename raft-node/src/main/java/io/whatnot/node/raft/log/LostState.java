@@ -9,6 +9,8 @@ import java.util.concurrent.TimeUnit;
  * been committed with its help, but it no longer has them. So its vote counts only if all voters grant theirs
  * ({@link Elections}). This ends when the log confirms that a leader knows of the loss: by then this node has
  * received everything that was committed before.
+ *
+ * <p>For one election time-out after its start, a voter neither votes nor becomes a candidate ({@link #isQuiet}).
  */
 public final class LostState {
     private static final int CHANCE_BITS = 20;

@@ -22,6 +22,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A cluster that an older version has bootstrapped has no id. Its leader chooses one, but only after all members
  * have answered that they know none.
+ *
+ * <p>Founders derive the id from their nonces.
  */
 public final class ClusterIdentity {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterIdentity.class);

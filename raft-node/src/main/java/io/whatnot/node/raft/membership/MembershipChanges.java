@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
  * Executes membership changes on the leader: one at a time, step by step, on a separate thread that may block. A new
  * voter is first a learner, until it has caught up and stored the longest ttl in use. So a slow new node never delays
  * the other nodes. Changes are idempotent: if a leader change interrupts one, the caller simply repeats it.
+ *
+ * <p>A change is not a command of the state machine, but clients send it like one, with the same forwarding and
+ * permissions.
  */
 public final class MembershipChanges implements Autopilot.Changes {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipChanges.class);

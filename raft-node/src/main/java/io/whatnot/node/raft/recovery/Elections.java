@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * candidate. A leader elected in this way begins a new epoch, because committed entries may be lost.
  *
  * <p>The model described in docs/amnesia.md checks these rules exhaustively.
+ *
+ * <p>A conditional vote has an extra field in JRaft's response, with the voter's configuration ({@code
+ * RaftProcessors.Votes}).
  */
 public final class Elections implements VoteInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(Elections.class);

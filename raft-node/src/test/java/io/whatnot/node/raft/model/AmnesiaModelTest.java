@@ -32,6 +32,12 @@ import org.junit.jupiter.params.provider.MethodSource;
  *   <li>States are identified by 64-bit fingerprints, so two can be mistaken for one. With 11 million states, the probability
  *       is 3 in a million.
  * </ul>
+ *
+ * <p>The nodes follow three more rules, which the model does not need but which cost nothing. A conditional vote is on
+ * disk, not only its term. The entry {@code Rejoined} is not from an earlier term than the voter's term at its start.
+ * An amnesiac candidate waits for all voters, even if a majority has voted for it without condition.
+ *
+ * <p>The guarantees also hold if amnesiacs acknowledge no entries, but the cluster would then commit fewer.
  */
 class AmnesiaModelTest {
     private static final long STATES = Long.getLong("amnesia.states", 20_000_000);

@@ -28,6 +28,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * The rules of elastic members keep their promises, and each rule is needed. {@code -Delastic.print} prints the number of
  * states and the shortest counter-examples. {@code -Delastic.walks=} and {@code -Dseed=} set the random walks.
+ *
+ * <p>An election is one step of the model, and so is the sealing by one taker. The model has these extensions:
+ *
+ * <p><b>Crashes for ever.</b> A term has one leader, and no committed entry is lost. Both break if an id returns.
+ *
+ * <p><b>Joint changes, and leaving.</b> If nobody crashes, the remaining members can elect a leader or take over. There
+ * is no leader if the leader removes itself, or a voter obeys an old order to drop its data.
+ *
+ * <p><b>The record</b> lists all voters, and has each long ttl that a client counts on. A voter is missing, unless a
+ * leader's latest write listed it, and higher terms and generations fence writers.
+ *
+ * <p><b>Takeovers, and the clean end.</b> One generation commits at a time, and each loss has a higher epoch. Two
+ * commit, unless a seal bars the record's generation, or, without a record, all voters seal. A loss is silent if the
+ * taker ignores half of a joint configuration, or counts older generations.
+ *
+ * <p><b>No proof, in a takeover without loss.</b> The old generation commits nothing that the new one lacks. The old
+ * leader answers stale reads if it asks only half of a joint configuration.
+ *
+ * <p><b>False proof.</b> The newer generation has the higher epoch, and so the higher tokens. A lock can have two
+ * holders even with all rules.
  */
 class ElasticModelTest {
     /** Without a rule, a promise breaks within these bounds. */
