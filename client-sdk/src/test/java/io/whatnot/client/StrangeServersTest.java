@@ -29,6 +29,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +73,7 @@ final class StrangeServersTest {
     }
 
     @Test
+    @Tag("thorough")
     void aServerThatHangsUpAtOnceIsSaidToBeUnreachableInTime() throws Exception {
         try (ServerSocket server = listen(Socket::close)) {
             assertUnavailable(server.getLocalPort());
@@ -134,6 +136,7 @@ final class StrangeServersTest {
     }
 
     @Test
+    @Tag("thorough")
     void aFrameThatIsTooLargeEndsItsLineAndIsNotAskedForWithoutPause() throws Exception {
         V1.ControlReply tooLarge = V1.ControlReply.newBuilder()
                 .setLeader(V1.Leader.newBuilder().setEndpoint("x".repeat(17 << 20)))
@@ -150,6 +153,7 @@ final class StrangeServersTest {
     }
 
     @Test
+    @Tag("thorough")
     void aHintToWhatIsNoEndpointDoesNoHarm() throws Exception {
         Server server = serve(out -> out.onNext(V1.ControlReply.newBuilder()
                 .setLeader(V1.Leader.newBuilder().setEndpoint("no such: thing//\u0007"))

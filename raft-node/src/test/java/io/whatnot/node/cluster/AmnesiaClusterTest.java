@@ -74,6 +74,7 @@ final class AmnesiaClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void aVoterWithoutMemoryCatchesUpAndItsVoteCountsAgain() throws Exception {
         cluster.startAll();
         int back = (cluster.awaitLeader() + 1) % 3;
@@ -145,6 +146,7 @@ final class AmnesiaClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void aLeaseThatAClientHoldsOutlivesTheMemoryOfAllNodes() throws Exception {
         cluster.startAll();
         try (NamespaceManager holder = NamespaceManager.builder()
@@ -179,6 +181,7 @@ final class AmnesiaClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void aVoterWhoseDiskWasEmptiedStopsAndSaysWhatToDo() throws Exception {
         cluster.startAll();
         int emptied = (cluster.awaitLeader() + 1) % 3;

@@ -229,6 +229,7 @@ final class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void aManagerThatIsClosedHasLetGoOfItsPortsAndItsFolder() throws Exception {
         String self = FreePorts.pairs(1).get(0);
         for (int i = 0; i < 3; i++) {

@@ -11,6 +11,7 @@ import io.whatnot.client.WatchSubscription;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.model.WatchEvent;
+import io.whatnot.core.testing.TestSize;
 import io.whatnot.node.net.NodeTransport;
 import io.whatnot.node.raft.recovery.UnsafeRecoveryTool;
 import java.io.IOException;
@@ -227,7 +228,7 @@ final class MembershipClusterTest {
         cluster = TestCluster.startToGrow(folder, 3, 3, 0);
         try (CountingLoad load = load();
                 NamespaceManager operator = connect("operator")) {
-            for (int round = 0; round < 6; round++) {
+            for (int round = 0; round < TestSize.of(3, 6); round++) {
                 int to = (cluster.awaitLeader() + 1) % 3;
                 awaitProgress(load);
 

@@ -163,6 +163,7 @@ final class ThreeNodesClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void whenALeaderHasStoppedInGoodOrderAnotherLeadsAlready() throws Exception {
         int rounds = 6;
         int leaderless = 0;
@@ -224,6 +225,7 @@ final class ThreeNodesClusterTest {
     }
 
     @Test
+    @Tag("thorough")
     void aReplicaThatHasBecomeAnotherStopsAndComesBackRight() throws Exception {
         int leader = cluster.awaitLeader();
         int wrong = (leader + 1) % 3;
