@@ -32,6 +32,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The keep-alive of gRPC waits at least 10 s, which is a session's whole ttl. A shorter time-out alone would cut the
  * connections and snapshot transfers of a node that is only slow or paused.
+ *
+ * <p>While a node is silent, each connection has one spare, which is renewed after 1, 2 and then every 4 s.
  */
 final class SilenceCheck {
     private static final Logger LOG = LoggerFactory.getLogger(SilenceCheck.class);

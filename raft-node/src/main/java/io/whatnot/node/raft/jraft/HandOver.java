@@ -14,6 +14,9 @@ import java.util.concurrent.TimeUnit;
  * <p>A new leader serves no client until it has applied all committed entries. So the successor is the first voter that
  * has applied its log and has not just restarted. If none is ready soon, JRaft chooses the follower with the longest
  * log. If the hand-over fails, the leader stops anyway, and the others hold an election.
+ *
+ * <p>At SIGTERM, a leader looks for such a voter for up to 500 ms. Then it waits up to 300 ms until its clients have
+ * moved.
  */
 public final class HandOver {
     private static final long TRANSFER_MILLIS = 2_000;
