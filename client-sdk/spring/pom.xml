@@ -9,13 +9,14 @@
   </parent>
   <artifactId>whatnot-spring-boot-starter</artifactId>
   <name>Whatnot for Spring Boot</name>
-  <description>A client by properties, its health and metrics, and locks for Spring Integration and ShedLock.</description>
+  <description>A client by properties, its health and metrics, coherent caches, and locks for Spring Integration and ShedLock.</description>
 
   <properties>
     <module.name>io.whatnot.spring</module.name>
     <!-- The oldest that is supported. client-sdk/samples/check runs an application with this and with the newest. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <spring.version>6.2.19</spring.version>
     <spring-integration.version>6.5.10</spring-integration.version>
     <micrometer.version>1.15.12</micrometer.version>
     <shedlock.version>7.10.1</shedlock.version>
@@ -24,6 +25,7 @@
   <dependencies>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-client-sdk</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
+    <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-cache</artifactId><optional>true</optional></dependency>
 
     <!-- An application has these or not, in versions of its own. -->
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>${spring-boot.version}</version><optional>true</optional></dependency>
@@ -35,6 +37,7 @@
     </dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.22</version><optional>true</optional></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version><optional>true</optional></dependency>
+    <dependency><groupId>org.springframework</groupId><artifactId>spring-tx</artifactId><version>${spring.version}</version><optional>true</optional></dependency>
     <dependency><groupId>org.springframework.integration</groupId><artifactId>spring-integration-core</artifactId><version>${spring-integration.version}</version><optional>true</optional></dependency>
     <dependency><groupId>net.javacrumbs.shedlock</groupId><artifactId>shedlock-core</artifactId><version>${shedlock.version}</version><optional>true</optional></dependency>
 

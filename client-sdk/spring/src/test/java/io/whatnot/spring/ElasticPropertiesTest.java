@@ -2,6 +2,7 @@ package io.whatnot.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Peers;
 import io.whatnot.core.model.Value;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.Cache;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.MapPropertySource;
 
@@ -90,6 +92,29 @@ final class ElasticPropertiesTest {
                 });
 
         assertThat(versionsWhileStopping).containsExactly(2L);
+    }
+
+    @Test
+    @Tag("thorough")
+    void anInstanceHasCoherentCaches() throws IOException {
+        String endpoint = freeEndpoint();
+        application
+                .withConfiguration(AutoConfigurations.of(WhatnotCacheAutoConfiguration.class))
+                .withUserConfiguration(CachingInstance.Caching.class, CachingInstance.Catalog.class)
+                .withPropertyValues("whatnot.namespace=shop", "whatnot.cache.enabled=true")
+                .withBean(Peers.class, () -> new Alone(endpoint))
+                .run(context -> {
+                    CachingInstance.Catalog catalog = context.getBean(CachingInstance.Catalog.class);
+                    Cache products = context.getBean(CoherentCacheManager.class).getCache("products");
+                    while (products.get(42) == null) { // until the cluster has formed
+                        assertThat(catalog.find(42, () -> "old")).isEqualTo("old");
+                        Thread.sleep(50);
+                    }
+                    new CoherentCacheManager(context.getBean(Namespace.class))
+                            .getCache("products")
+                            .evict(42);
+                    assertThat(catalog.find(42, () -> "new")).isEqualTo("new");
+                });
     }
 
     @Test

@@ -1,0 +1,231 @@
+package io.whatnot.spring;
+
+import io.whatnot.cache.CoherentCache.Lookup;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache;
+import org.springframework.cache.support.SimpleValueWrapper;
+
+/**
+ * Spring's view of a cache.
+ *
+ * <p>Spring calls {@code put} for a loaded value, which must be stored only here, and for a changed one, which must be evicted
+ * everywhere. The handle tells them apart: Spring gets a new one for each annotation in each call. So only the {@code put} of a
+ * {@code @Cacheable} finds a miss in its handle, on whichever thread it comes. A miss without a {@code put} is garbage with its handle.
+ */
+final class CacheHandle implements Cache {
+    private static final String ASPECT_PACKAGE = "org.springframework.cache.interceptor.";
+    private static final String ASPECT_READER = ASPECT_PACKAGE + "AbstractCacheInvoker";
+    /** Leaves room for decorators and proxies of the cache. */
+    private static final int ASPECT_DEPTH_MAX = 32;
+
+    /** @param transaction that of the thread that has missed */
+    private record Miss(
+            Object key,
+            Lookup<ValueWrapper> lookup,
+            @Nullable CacheTransaction transaction) {}
+
+    private final NamedCache cache;
+    private final Supplier<@Nullable CacheTransaction> transactions;
+
+    private boolean hasMissed;
+    private @Nullable Miss awaitingPut;
+
+    CacheHandle(NamedCache cache, Supplier<@Nullable CacheTransaction> transactions) {
+        this.cache = cache;
+        this.transactions = transactions;
+    }
+
+    @Override
+    public String getName() {
+        return cache.name();
+    }
+
+    @Override
+    public Object getNativeCache() {
+        return cache.entries();
+    }
+
+    // ---- reading
+
+    @Override
+    public @Nullable ValueWrapper get(Object key) {
+        return readForPut(key, cache.entries().lookup(key));
+    }
+
+    @Override
+    public <T> @Nullable T get(Object key, @Nullable Class<T> type) {
+        ValueWrapper hit = get(key);
+        Object value = hit == null ? null : hit.get();
+        if (value != null && type != null && !type.isInstance(value)) {
+            throw new IllegalStateException("the value in the cache \"" + getName() + "\" is a "
+                    + value.getClass().getName() + ", but the caller has asked for a " + type.getName());
+        }
+        @SuppressWarnings("unchecked") // without a type, the caller is trusted
+        T typed = (T) value;
+        return typed;
+    }
+
+    @Override
+    public @Nullable CompletableFuture<?> retrieve(Object key) {
+        ValueWrapper hit = readForPut(key, cache.entries().lookupNow(key));
+        return hit == null ? null : CompletableFuture.completedFuture(hit);
+    }
+
+    private @Nullable ValueWrapper readForPut(Object key, Lookup<ValueWrapper> lookup) {
+        CacheTransaction transaction = transactions.get();
+        ValueWrapper hit = read(key, lookup, transaction);
+        if (hit == null && isCalledByAspect()) {
+            awaitPut(new Miss(key, lookup, transaction));
+        }
+        return hit;
+    }
+
+    private @Nullable ValueWrapper read(
+            Object key, Lookup<ValueWrapper> lookup, @Nullable CacheTransaction transaction) {
+        if (transaction != null && transaction.evicts(cache, key)) {
+            return null;
+        }
+        if (lookup.isHit()) {
+            return lookup.value();
+        }
+        return transaction == null ? null : transaction.loaded(cache, key);
+    }
+
+    /** Other callers may miss, change the data, and put the new value. Storing that would leave the old one in other processes. */
+    private static boolean isCalledByAspect() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.limit(ASPECT_DEPTH_MAX)
+                        .map(StackWalker.StackFrame::getClassName)
+                        .filter(name -> name.startsWith(ASPECT_PACKAGE))
+                        .findFirst())
+                .filter(ASPECT_READER::equals)
+                .isPresent();
+    }
+
+    private synchronized void awaitPut(Miss miss) {
+        if (hasMissed) {
+            awaitingPut = null;
+            throw new IllegalStateException("several calls of @Cacheable methods share one Cache object of \""
+                    + getName() + "\", so it can't tell their loads from changes. Let your CacheResolver or"
+                    + " CacheManager call CoherentCacheManager.getCache each time, instead of keeping the result");
+        }
+        hasMissed = true;
+        awaitingPut = miss;
+    }
+
+    // ---- reading with a loader
+
+    @Override
+    @SuppressWarnings("unchecked") // Spring's caches have no type of values
+    public <T> @Nullable T get(Object key, Callable<T> loader) {
+        CacheTransaction transaction = transactions.get();
+        if (transaction == null) {
+            return (T) cache.entries()
+                    .get(key, missed -> new SimpleValueWrapper(load(key, loader)))
+                    .get();
+        }
+        // A transaction has its own view of the data, so it shares no load.
+        Lookup<ValueWrapper> lookup = cache.entries().lookup(key);
+        ValueWrapper hit = read(key, lookup, transaction);
+        if (hit != null) {
+            return (T) hit.get();
+        }
+        Object value = load(key, loader);
+        transaction.offer(cache, key, lookup, value);
+        return (T) value;
+    }
+
+    private static @Nullable Object load(Object key, Callable<?> loader) {
+        try {
+            return loader.call();
+        } catch (Exception e) {
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            throw new ValueRetrievalException(key, loader, e);
+        }
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // Spring's caches have no type of values
+    public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
+        CacheTransaction transaction = transactions.get();
+        Lookup<ValueWrapper> lookup = cache.entries().lookupNow(key);
+        ValueWrapper hit = read(key, lookup, transaction);
+        if (hit != null) {
+            return (CompletableFuture<T>) CompletableFuture.completedFuture(hit.get());
+        }
+        if (transaction == null) {
+            return (CompletableFuture<T>) cache.loadOnce(key, lookup, loader);
+        }
+        return loader.get().thenApply(value -> {
+            transaction.offer(cache, key, lookup, value);
+            return value;
+        });
+    }
+
+    // ---- writing
+
+    @Override
+    public void put(Object key, @Nullable Object value) {
+        Miss miss = takeMiss(key);
+        if (miss == null) {
+            evict(key);
+            return;
+        }
+        CacheTransaction current = transactions.get();
+        if (current != null && !current.equals(miss.transaction)) {
+            return; // a future or a Mono was completed in a transaction, whose data it may show
+        }
+        if (miss.transaction == null) {
+            miss.lookup.store(new SimpleValueWrapper(value));
+        } else {
+            miss.transaction.offer(cache, key, miss.lookup, value);
+        }
+    }
+
+    private synchronized @Nullable Miss takeMiss(Object key) {
+        Miss miss = awaitingPut;
+        awaitingPut = null;
+        return miss != null && miss.key.equals(key) ? miss : null;
+    }
+
+    @Override
+    public void evict(Object key) {
+        if (!evictAfterTransaction(key)) {
+            cache.entries().invalidate(key);
+        }
+    }
+
+    /** Evicts at once, and again at the end of a transaction. Returns false, because other processes may have had the key. */
+    @Override
+    public boolean evictIfPresent(Object key) {
+        evictAfterTransaction(key);
+        cache.entries().invalidate(key);
+        return false;
+    }
+
+    @Override
+    public void clear() {
+        if (!evictAfterTransaction(null)) {
+            cache.entries().invalidateAll();
+        }
+    }
+
+    /** Like {@link #evictIfPresent}, for all keys. */
+    @Override
+    public boolean invalidate() {
+        evictAfterTransaction(null);
+        cache.entries().invalidateAll();
+        return false;
+    }
+
+    /** Returns false if no transaction is running. A null key stands for all keys. */
+    private boolean evictAfterTransaction(@Nullable Object key) {
+        CacheTransaction transaction = transactions.get();
+        return transaction != null && transaction.evictAtEnd(cache, key);
+    }
+}

@@ -1,0 +1,47 @@
+package io.whatnot.spring;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.whatnot.cache.CoherentCache.Stats;
+import java.util.function.ToDoubleFunction;
+
+/** Publishes the counts of each cache, from its first use on. */
+final class CacheMetrics implements MeterBinder {
+    private final Iterable<CoherentCacheManager> managers;
+
+    CacheMetrics(Iterable<CoherentCacheManager> managers) {
+        this.managers = managers;
+    }
+
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        managers.forEach(manager -> manager.forEachCache(cache -> bind(cache, registry)));
+    }
+
+    private static void bind(NamedCache cache, MeterRegistry registry) {
+        counter("whatnot.cache.hits", cache, Stats::hits)
+                .description("Reads that found a stored value")
+                .register(registry);
+        counter("whatnot.cache.misses", cache, Stats::misses)
+                .description("Reads that found no stored value")
+                .register(registry);
+        counter("whatnot.cache.misses.unleased", cache, Stats::loadsWithoutLease)
+                .description("Misses that could store nothing, because this process had no lease")
+                .register(registry);
+        Gauge.builder("whatnot.cache.size", cache, of(Stats::size))
+                .tag("cache", cache.name())
+                .description("The approximate number of entries in this process")
+                .register(registry);
+    }
+
+    private static FunctionCounter.Builder<NamedCache> counter(
+            String name, NamedCache cache, ToDoubleFunction<Stats> count) {
+        return FunctionCounter.builder(name, cache, of(count)).tag("cache", cache.name());
+    }
+
+    private static ToDoubleFunction<NamedCache> of(ToDoubleFunction<Stats> count) {
+        return cache -> count.applyAsDouble(cache.entries().stats());
+    }
+}

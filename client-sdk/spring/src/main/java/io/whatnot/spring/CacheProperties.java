@@ -1,0 +1,82 @@
+package io.whatnot.spring;
+
+import io.whatnot.cache.CoherentCache;
+import io.whatnot.client.Namespace;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * The coherent caches for Spring's annotations.
+ *
+ * @param enabled Whether the application gets a coherent CacheManager. Needs whatnot.namespace and io.whatnot:whatnot-cache.
+ * @param cachesMax How many caches the application may use.
+ * @param defaults The options of all caches.
+ * @param caches The options of single caches, by their names.
+ */
+@ConfigurationProperties(prefix = "whatnot.cache", ignoreUnknownFields = false)
+record CacheProperties(
+        @DefaultValue("false") boolean enabled,
+        @DefaultValue("100") int cachesMax,
+        @DefaultValue Options defaults,
+        @DefaultValue Map<String, Options> caches) {
+    /**
+     * The options of a cache.
+     *
+     * @param maximumSize The most entries in each process. Default: 10000.
+     * @param expireAfterWrite How long after its load an entry is dropped. Default: never.
+     * @param expireAfterAccess How long after its last use an entry is dropped. Default: never.
+     * @param readWait How long a miss waits for its lease, before it loads a value that is not stored. Default: 50ms.
+     * @param writeWait How long an eviction waits for other processes. Default: 1m.
+     */
+    record Options(
+            @Nullable Long maximumSize,
+            @Nullable Duration expireAfterWrite,
+            @Nullable Duration expireAfterAccess,
+            @Nullable Duration readWait,
+            @Nullable Duration writeWait) {
+        private void applyTo(CoherentCache.Builder<Object> builder, String prefix) {
+            set(prefix + ".maximum-size", maximumSize, builder::maximumSize);
+            set(prefix + ".expire-after-write", expireAfterWrite, builder::expireAfterWrite);
+            set(prefix + ".expire-after-access", expireAfterAccess, builder::expireAfterAccess);
+            set(prefix + ".read-wait", readWait, builder::readWait);
+            set(prefix + ".write-wait", writeWait, builder::writeWait);
+        }
+
+        private static <T> void set(String property, @Nullable T value, Consumer<T> option) {
+            try {
+                if (value != null) {
+                    option.accept(value);
+                }
+            } catch (IllegalArgumentException e) {
+                throw new WrongPropertyException(
+                        property + " is wrong: " + e.getMessage(),
+                        "Correct " + property + ", or leave it out for the default.");
+            }
+        }
+    }
+
+    /** @throws WrongPropertyException if a value breaks a rule */
+    CoherentCacheManager managerIn(Namespace namespace) {
+        if (cachesMax < 1) {
+            throw new WrongPropertyException(
+                    "whatnot.cache.caches-max is " + cachesMax + ", but must be at least 1",
+                    "Raise it, or leave it out for the default.");
+        }
+        // Caches are built at their first use, but a wrong option must stop the start.
+        defaults.applyTo(CoherentCache.in(namespace, "/caches/*"), "whatnot.cache.defaults");
+        caches.keySet().forEach(name -> applyTo(name, CoherentCache.in(namespace, KeyPath.below("/caches", name))));
+        return new CoherentCacheManager(namespace, cachesMax, this::applyTo);
+    }
+
+    private void applyTo(String name, CoherentCache.Builder<Object> builder) {
+        defaults.applyTo(builder, "whatnot.cache.defaults");
+        Options own = caches.get(name);
+        if (own != null) {
+            own.applyTo(builder, "whatnot.cache.caches." + name);
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.whatnot.spring;
+
+import io.whatnot.cache.CoherentCache;
+import io.whatnot.client.Namespace;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryAware;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.cache.Cache;
+import org.springframework.cache.Cache.ValueWrapper;
+import org.springframework.cache.CacheManager;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Makes Spring's caches {@linkplain CoherentCache coherent}: when an eviction has returned in one process, no process serves a value
+ * that was loaded before it. The cache of a name is at {@code /caches/NAME}. Null is a value like any other.
+ *
+ * <p><b>Only loads store values:</b> {@code @Cacheable}, and the methods of {@link Cache} that take a loader. {@code @CachePut}, {@code
+ * put} and {@code putIfAbsent} evict the key in all processes, because nothing proves that their value is the latest. An eviction
+ * blocks its thread, also when it follows a future or a {@code Mono}. If it fails, it throws {@link
+ * io.whatnot.client.WhatnotException}, and other processes may serve the old value. Reads of futures and publishers never block, so
+ * they store nothing until the lease that they ask for has arrived.
+ *
+ * <p><b>In a transaction,</b> evictions run at its end, also after a rollback. Until then its thread does not read these keys from the
+ * cache. Loaded values are stored after the commit, if no eviction can have come since the transaction began. The manager learns that
+ * time from the transaction managers that are beans; in other transactions it stores nothing. It can't see reactive transactions, nor
+ * the age of entities in a persistence context that outlasts transactions ({@code spring.jpa.open-in-view}).
+ *
+ * <p><b>Keys</b> may be of any class. Those without a {@linkplain io.whatnot.cache.KeyText text} are evicted together. Arguments in a
+ * {@code SimpleKey} count one by one, and may be arrays.
+ */
+public final class CoherentCacheManager implements CacheManager, BeanFactoryAware, SmartInitializingSingleton {
+    private static final int CACHES_MAX_DEFAULT = 100;
+    private static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent(
+            "org.springframework.transaction.TransactionManager", CoherentCacheManager.class.getClassLoader());
+
+    private final Namespace namespace;
+    private final int cachesMax;
+    private final BiConsumer<String, CoherentCache.Builder<Object>> options;
+    private final Supplier<@Nullable CacheTransaction> transactions =
+            HAS_TRANSACTIONS ? SpringTransactions::current : () -> null;
+
+    private final Map<String, NamedCache> caches = new ConcurrentHashMap<>();
+    private final List<Consumer<NamedCache>> listeners = new ArrayList<>();
+    private @Nullable BeanFactory beans;
+
+    /** Up to 100 caches with the default options. */
+    public CoherentCacheManager(Namespace namespace) {
+        this(namespace, CACHES_MAX_DEFAULT, (name, builder) -> {});
+    }
+
+    /**
+     * Caches with options.
+     *
+     * @param cachesMax how many names there may be: at least 1. Each cache takes up to 256 {@linkplain
+     *     io.whatnot.client.NamespaceManager.Builder#cachedLeases cached leases}
+     * @param options gets the name and the builder of each cache, before its first use
+     */
+    public CoherentCacheManager(
+            Namespace namespace, int cachesMax, BiConsumer<String, CoherentCache.Builder<Object>> options) {
+        if (cachesMax < 1) {
+            throw new IllegalArgumentException("the limit of caches is " + cachesMax + ", but must be at least 1");
+        }
+        this.namespace = namespace;
+        this.cachesMax = cachesMax;
+        this.options = options;
+    }
+
+    /**
+     * Returns a new handle of the cache with that name. Your code may keep and share it. A {@code CacheResolver} or a manager around
+     * this one must get a new handle for each call of a method, as Spring's do.
+     *
+     * @param name 1 to 255 bytes; characters other than letters and digits count for three or more
+     * @throws IllegalArgumentException if the name is empty or too long
+     * @throws IllegalStateException if the name is new, and the manager is at its limit of caches
+     */
+    @Override
+    public Cache getCache(String name) {
+        NamedCache cache = caches.get(name);
+        return new CacheHandle(cache != null ? cache : create(name), transactions);
+    }
+
+    private synchronized NamedCache create(String name) {
+        NamedCache existing = caches.get(name);
+        if (existing != null) {
+            return existing;
+        }
+        if (caches.size() >= cachesMax) {
+            throw new IllegalStateException("the cache \"" + name + "\" can't be created, because there are "
+                    + cachesMax + " caches already. Put what varies into the keys instead of the names, or raise"
+                    + " whatnot.cache.caches-max (cachesMax of the CoherentCacheManager)");
+        }
+        NamedCache cache = new NamedCache(name, build(name));
+        caches.put(name, cache);
+        listeners.forEach(listener -> listener.accept(cache));
+        return cache;
+    }
+
+    private CoherentCache<Object, ValueWrapper> build(String name) {
+        try {
+            CoherentCache.Builder<Object> builder =
+                    CoherentCache.in(namespace, KeyPath.below("/caches", name)).keyText(new SpringKeyText(name));
+            options.accept(name, builder);
+            return builder.build();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("the cache \"" + name + "\" can't be created: " + e.getMessage(), e);
+        }
+    }
+
+    /** The names that this process has used. */
+    @Override
+    public Collection<String> getCacheNames() {
+        return List.copyOf(caches.keySet());
+    }
+
+    /** Calls the listener for each cache, now and when one is created. */
+    synchronized void forEachCache(Consumer<NamedCache> listener) {
+        listeners.add(listener);
+        caches.values().forEach(listener);
+    }
+
+    /** For Spring. */
+    @Override
+    public void setBeanFactory(BeanFactory beans) {
+        this.beans = beans;
+    }
+
+    /** For Spring: begins to listen to the transaction managers. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        if (HAS_TRANSACTIONS && beans != null) {
+            SpringTransactions.listenToManagers(beans);
+        }
+    }
+}

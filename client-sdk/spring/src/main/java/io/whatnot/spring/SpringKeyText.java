@@ -1,0 +1,53 @@
+package io.whatnot.spring;
+
+import io.whatnot.cache.KeyText;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.cache.interceptor.SimpleKey;
+import org.springframework.util.ObjectUtils;
+
+/**
+ * The {@linkplain KeyText text} of a key that Spring has made of a method's arguments. It refuses none: arguments without a text all get
+ * the same one, which only makes an eviction drop more keys. Processes of different versions must agree on the texts.
+ */
+final class SpringKeyText implements Function<Object, String> {
+    private static final Logger LOG = LoggerFactory.getLogger(CoherentCacheManager.class);
+    private static final String UNKNOWN = "?";
+
+    private final String cache;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+    SpringKeyText(String cache) {
+        this.cache = cache;
+    }
+
+    @Override
+    public String apply(@Nullable Object key) {
+        if (key instanceof SimpleKey) {
+            // It has no accessor, and its hashCode and toString differ between processes as those of its elements do.
+            return apply(new DirectFieldAccessor(key).getPropertyValue("params"));
+        }
+        if (key != null && key.getClass().isArray()) {
+            return KeyText.of(
+                    Arrays.stream(ObjectUtils.toObjectArray(key)).map(this).toList());
+        }
+        try {
+            return KeyText.of(key);
+        } catch (IllegalArgumentException e) {
+            if (key != null && !hasWarned.getAndSet(true)) {
+                LOG.warn(
+                        "the cache \"{}\" stays correct, but an eviction drops all keys that differ only in a {}, because"
+                                + " processes can't compare these. To avoid that, let the annotations name a key of strings,"
+                                + " numbers, enums or records, such as key = \"#order.id\"",
+                        cache,
+                        key.getClass().getName());
+            }
+            return UNKNOWN;
+        }
+    }
+}

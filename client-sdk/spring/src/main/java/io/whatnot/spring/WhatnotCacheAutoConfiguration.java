@@ -1,0 +1,85 @@
+package io.whatnot.spring;
+
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.whatnot.client.Namespace;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.cache.CacheManager;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/**
+ * Makes a {@link CoherentCacheManager} if {@code whatnot.cache.enabled} is true, unless the application has its own manager or sets
+ * {@code spring.cache.type=none}. Spring Boot then makes none.
+ */
+@AutoConfiguration(
+        beforeName = {
+            "org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration", // Spring Boot 3
+            "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"
+        })
+@Conditional(WhatnotCacheAutoConfiguration.IsEnabled.class)
+public class WhatnotCacheAutoConfiguration {
+    private static final String MODULE = "io.whatnot.cache.CoherentCache";
+
+    /** For Spring. */
+    public WhatnotCacheAutoConfiguration() {}
+
+    /** {@code @ConditionalOnProperty} would take "true" with a blank for false, and leave the application with stale caches. */
+    static final class IsEnabled implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            Binder properties = Binder.get(context.getEnvironment());
+            String type = context.getEnvironment().getProperty("spring.cache.type", "");
+            return properties.bind("whatnot.cache.enabled", Boolean.class).orElseGet(() -> false)
+                    && !type.strip().equalsIgnoreCase("none");
+        }
+    }
+
+    /** The manager. It has the name of Spring Boot's, which annotations may use. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = MODULE)
+    @EnableConfigurationProperties(CacheProperties.class)
+    static class WithModule {
+        @Bean
+        @ConditionalOnMissingBean(CacheManager.class)
+        CoherentCacheManager cacheManager(ObjectProvider<Namespace> namespace, CacheProperties properties) {
+            return properties.managerIn(namespace.getIfAvailable(() -> {
+                throw new WrongPropertyException(
+                        "whatnot.cache.enabled is true, but whatnot.namespace is not set",
+                        "Set the same namespace in all instances, such as whatnot.namespace=shop.");
+            }));
+        }
+    }
+
+    /** Stops the start, because Spring Boot would use caches that are not coherent. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnMissingClass(MODULE)
+    static class WithoutModule {
+        @Bean
+        @ConditionalOnMissingBean
+        CacheManager cacheManager() {
+            throw new WrongPropertyException(
+                    "whatnot.cache.enabled is true, but the module for caches is not on the class path",
+                    "Add the dependency io.whatnot:whatnot-cache.");
+        }
+    }
+
+    /** Metrics. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(value = MeterBinder.class, name = MODULE)
+    static class ForMicrometer {
+        @Bean
+        CacheMetrics whatnotCacheMetrics(ObjectProvider<CoherentCacheManager> managers) {
+            return new CacheMetrics(managers);
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package io.whatnot.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.whatnot.cache.CoherentCache;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.support.NoOpCacheManager;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.util.ClassUtils;
+
+/** When an application gets coherent caches, and with which options. */
+@Timeout(60)
+final class CachePropertiesTest {
+    private final ApplicationContextRunner application = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(
+                    WhatnotAutoConfiguration.class, WhatnotCacheAutoConfiguration.class, cachingOfSpringBoot()))
+            .withUserConfiguration(CachingInstance.Caching.class)
+            .withPropertyValues("whatnot.endpoints=local");
+    private final ApplicationContextRunner enabled =
+            application.withPropertyValues("whatnot.namespace=shop", "whatnot.cache.enabled=true");
+
+    private static Class<?> cachingOfSpringBoot() {
+        return Stream.of("autoconfigure.cache", "cache.autoconfigure")
+                .map(folder -> "org.springframework.boot." + folder + ".CacheAutoConfiguration")
+                .filter(name -> ClassUtils.isPresent(name, null))
+                .map(name -> ClassUtils.resolveClassName(name, null))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void withoutThePropertyTheApplicationKeepsSpringBootsManager() {
+        application
+                .withPropertyValues("whatnot.namespace=shop")
+                .run(context -> assertThat(context)
+                        .hasSingleBean(CacheManager.class)
+                        .doesNotHaveBean(CoherentCacheManager.class)
+                        .doesNotHaveBean(CacheMetrics.class));
+    }
+
+    @Test
+    void thePropertyReplacesItAlsoWithABlankAtItsEnd() {
+        enabled.withInitializer(context -> context.getEnvironment()
+                        .getPropertySources()
+                        .addFirst(new MapPropertySource("file", Map.of("whatnot.cache.enabled", "true "))))
+                .run(context ->
+                        assertThat(context).getBean(CacheManager.class).isInstanceOf(CoherentCacheManager.class));
+    }
+
+    @Test
+    @Tag("thorough")
+    void theApplicationsOwnManagerAndItsWishForNoneComeFirst() {
+        CacheManager own = new NoOpCacheManager();
+        enabled.withBean("own", CacheManager.class, () -> own)
+                .run(context -> assertThat(context).getBean(CacheManager.class).isSameAs(own));
+        enabled.withPropertyValues("spring.cache.type=none")
+                .run(context -> assertThat(context).getBean(CacheManager.class).isInstanceOf(NoOpCacheManager.class));
+    }
+
+    @Test
+    @Tag("thorough")
+    void aCacheHasTheDefaultsAndItsOwnOptionsAndItsMetrics() {
+        enabled.withPropertyValues(
+                        "whatnot.cache.defaults.read-wait=1m",
+                        "whatnot.cache.defaults.expire-after-write=0s",
+                        "whatnot.cache.caches.bestSellers.expire-after-write=1h",
+                        "whatnot.cache.caches[no.room].expire-after-write=1h",
+                        "whatnot.cache.caches[no.room].maximum-size=0")
+                .run(context -> {
+                    CacheManager caches = context.getBean(CacheManager.class);
+                    assertThat(secondRead(caches.getCache("bestSellers"))).isEqualTo("first");
+                    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+                    context.getBean(CacheMetrics.class).bindTo(registry);
+                    assertThat(secondRead(caches.getCache("expiring"))).isEqualTo("second");
+                    secondRead(caches.getCache("no.room"));
+
+                    assertThat(registry.get("whatnot.cache.hits")
+                                    .tag("cache", "bestSellers")
+                                    .functionCounter()
+                                    .count())
+                            .isEqualTo(1);
+                    assertThat(registry.get("whatnot.cache.misses")
+                                    .tag("cache", "expiring")
+                                    .functionCounter()
+                                    .count())
+                            .isEqualTo(2);
+                    assertThat(registry.get("whatnot.cache.size")
+                                    .tag("cache", "no.room")
+                                    .gauge()
+                                    .value())
+                            .isZero();
+                });
+    }
+
+    private static String secondRead(Cache cache) {
+        cache.get(1, () -> "first");
+        return String.valueOf(cache.get(1, () -> "second"));
+    }
+
+    @ParameterizedTest
+    @Tag("thorough")
+    @CsvSource(delimiter = '|', textBlock = """
+            caches-max=0                    | whatnot.cache.caches-max is 0, but must be at least 1
+            defaults.maximum-size=-1        | whatnot.cache.defaults.maximum-size is wrong: maximumSize
+            caches.products.write-wait=0s   | whatnot.cache.caches.products.write-wait is wrong: writeWait
+            maximum-size=5                  | [whatnot.cache.maximum-size] were left unbound
+            enabled=ture                    | whatnot.cache.enabled
+            """)
+    void aWrongPropertyStopsTheStart(String property, String problem) {
+        enabled.withPropertyValues("whatnot.cache." + property)
+                .run(context -> assertThat(context.getStartupFailure()).hasStackTraceContaining(problem));
+    }
+
+    @Test
+    @Tag("thorough")
+    void aMissingNamespaceOrModuleStopsTheStart() {
+        application
+                .withPropertyValues("whatnot.cache.enabled=true")
+                .run(context -> assertThat(context.getStartupFailure())
+                        .hasStackTraceContaining("but whatnot.namespace is not set"));
+        enabled.withClassLoader(new FilteredClassLoader(CoherentCache.class))
+                .run(context -> assertThat(context.getStartupFailure())
+                        .hasStackTraceContaining("Add the dependency io.whatnot:whatnot-cache"));
+    }
+}
