@@ -127,6 +127,14 @@ final class Stage implements AutoCloseable {
         process(name).destroyForcibly().waitFor();
     }
 
+    /** Sends a signal, such as STOP or CONT. */
+    void signal(String name, String signal) throws IOException, InterruptedException {
+        String command = "kill -" + signal + " " + process(name).pid();
+        if (new ProcessBuilder("sh", "-c", command).inheritIO().start().waitFor() != 0) {
+            throw new IllegalStateException("\"" + command + "\" has failed for " + name);
+        }
+    }
+
     private Process process(String name) {
         return Objects.requireNonNull(processes.get(name), name);
     }
