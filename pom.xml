@@ -24,11 +24,11 @@
     <module>core</module>
     <module>client-sdk/opentelemetry</module>
     <module>client-sdk</module>
+    <module>client-sdk/testing</module>
+    <module>client-sdk/cache</module>
     <module>raft-node</module>
     <module>raft-node/embedded</module>
-    <module>client-sdk/testing</module>
     <module>client-sdk/hessian</module>
-    <module>client-sdk/cache</module>
     <module>client-sdk/spring</module>
     <module>client-sdk/cli</module>
     <module>client-sdk/samples</module>

@@ -66,6 +66,7 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier><optional>true</optional></dependency>
 
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-client-sdk</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-cache</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <!-- for scripts/fuzz, which runs the targets of all modules -->
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><scope>test</scope></dependency>

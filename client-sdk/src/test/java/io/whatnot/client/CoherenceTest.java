@@ -1,0 +1,148 @@
+package io.whatnot.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whatnot.client.internal.coherence.Coherence;
+import io.whatnot.client.internal.coherence.Entry;
+import io.whatnot.client.internal.coherence.KeyHash;
+import io.whatnot.client.internal.coherence.Write;
+import io.whatnot.core.model.ElementCommand;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.Transaction;
+import io.whatnot.core.state.State;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** The protocol of a coherent cache, in orders of events that only a scripted cluster gives. */
+final class CoherenceTest extends CachingClients {
+    private static final KeyHash KEY = new KeyHash(7, 1);
+    private static final KeyHash NEIGHBOUR = new KeyHash(7, 2);
+
+    private final Random random = new Random(1);
+    private final Coherence reader = coherence(ns);
+    private final Coherence writer = coherence(others);
+
+    private Coherence coherence(Namespace namespace) {
+        return new Coherence(
+                namespace, "/products", 1_000, cluster.clock::nanoTime, random::nextLong, new Coherence.Listener() {});
+    }
+
+    private Entry<String> load(KeyHash key) {
+        assertThat(cluster.await(reader.cover(key).done())).isTrue();
+        return Objects.requireNonNull(reader.<String>beginLoad(key)).fill("old");
+    }
+
+    private Write write(KeyHash key) {
+        return writer.write(List.of(key), "writer-" + random.nextInt(), Duration.ofMinutes(1));
+    }
+
+    @Test
+    void notesThatFellBackToWhatTheReaderKnowsProveNothingInANewEpoch() {
+        Entry<String> entry = load(KEY);
+        State beforeTheWrite = cluster.state();
+        cluster.await(write(KEY).invalidate());
+
+        cluster.fallBackTo(beforeTheWrite);
+        cluster.reform(7, 10_000);
+        node.hint("a:1");
+        cluster.clock.passMillis(20_000);
+
+        assertThat(load(NEIGHBOUR).isCurrent()).isTrue();
+        assertThat(entry.isCurrent()).isFalse();
+    }
+
+    @Test
+    void theNotesOfAnotherClusterProveNothing() {
+        Entry<String> entry = load(KEY);
+        cluster.await(write(KEY).invalidate());
+
+        cluster.createAnew(99);
+        cluster.clock.passMillis(20_000);
+
+        assertThat(load(NEIGHBOUR).isCurrent()).isTrue();
+        assertThat(entry.isCurrent()).isFalse();
+    }
+
+    @Test
+    void notesThatWereReadDuringAWriteBeginNoTerm() {
+        List<FakeCall> held = new ArrayList<>();
+        node.next(FakeCall.of(Transaction.class), held::add);
+        CompletableFuture<Boolean> covered = reader.cover(KEY).done();
+        cluster.await(write(KEY).ready());
+
+        held.get(0).carryOutAndAnswer();
+
+        assertThat(covered).isCompletedWithValue(false);
+        assertThat(reader.beginLoad(KEY)).isNull();
+    }
+
+    @Test
+    void aWriterThatDiesAfterItsChangeHasInvalidatedItsKey() {
+        Entry<String> entry = load(KEY);
+        LeaseContext lease = cluster.await(write(KEY).ready());
+
+        cluster.endSession(lease.id().session());
+
+        assertThat(load(NEIGHBOUR).isCurrent()).isTrue();
+        assertThat(entry.isOutdated()).isTrue();
+    }
+
+    @Test
+    void aWriterWhoseNoteArrivesAfterItsLeaseHasEndedBeginsAgain() throws InterruptedException {
+        Entry<String> entry = load(KEY);
+        List<FakeCall> held = new ArrayList<>();
+        node.next(FakeCall.of(ElementCommand.Put.class), held::add);
+        CompletableFuture<Void> invalidated = write(KEY).invalidate();
+        client.admin().revoke(cluster.leases().get(0));
+        load(NEIGHBOUR);
+        assertThat(entry.isCurrent()).isTrue();
+
+        held.get(0).carryOutAndAnswer();
+
+        cluster.await(invalidated);
+        load(NEIGHBOUR);
+        assertThat(entry.isCurrent()).isFalse();
+    }
+
+    @Test
+    void aReaderThatMayNotReadTheNotesKeepsEntriesUntilAnyWriteOfTheStripe() {
+        node.every(FakeCall.of(Transaction.class), FakeCall.refused(ErrorCode.PERMISSION_DENIED));
+        Entry<String> entry = load(KEY);
+        assertThat(entry.isCurrent()).isTrue();
+
+        cluster.await(write(NEIGHBOUR).invalidate());
+
+        assertThat(load(NEIGHBOUR).isCurrent()).isTrue();
+        assertThat(entry.isOutdated()).isTrue();
+    }
+
+    @Test
+    void belowLevel12NothingIsCoveredAndReadsSoonStopAsking() throws InterruptedException {
+        FakeCluster old = new FakeCluster("a:1").at(11);
+        Coherence cache = new Coherence(
+                old.client().namespace("shop"),
+                "/p",
+                1,
+                old.clock::nanoTime,
+                random::nextLong,
+                new Coherence.Listener() {});
+
+        for (int read = 0; read < 1_000; read++) {
+            assertThat(cache.cover(KEY).done()).isCompletedWithValue(false);
+            old.clock.passMillis(1);
+        }
+
+        assertThat(old.node("a:1").calls(FakeCall.aCommand())).hasSizeLessThan(20);
+        assertThat(cache.write(List.of(KEY), "writer", Duration.ofMinutes(1)).invalidate())
+                .isCompleted();
+        old.client().admin().raiseLevel(FeatureLevel.NEWEST);
+        old.clock.passMillis(11_000);
+        assertThat(cache.cover(KEY).done()).isCompletedWithValue(true);
+    }
+}
