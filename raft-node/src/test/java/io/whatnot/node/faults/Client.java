@@ -10,9 +10,15 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 
 /** What the workloads of one client process share: its history, its way to the cluster, and what it was told to do. */
 final class Client {
+    /** How many parts of the tree the workloads of cached leases have: one for each client. */
+    static final int HOMES = 3;
+
+    static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
+
     /** What a cluster under faults may answer to these workloads; anything else is a bug. */
     private static final Set<ErrorCode> EXPECTED = EnumSet.of(
             ErrorCode.LOCKED,
@@ -47,6 +53,11 @@ final class Client {
 
     String name() {
         return name;
+    }
+
+    /** Its part of the tree, from 0. A client that replaces a killed one has the same. */
+    int home() {
+        return (Integer.parseInt(name.substring(1, name.indexOf('-'))) - 1) % HOMES;
     }
 
     History history() {
@@ -86,7 +97,7 @@ final class Client {
 
     /** A session of its own, which lasts so long without its client. */
     NamespaceManager connect(String what, Duration sessionTtl) {
-        return connectAs(name + "-" + what, sessionTtl, Duration.ofSeconds(15));
+        return connectAs(name + "-" + what, sessionTtl, REQUEST_TIMEOUT);
     }
 
     /** The same with tokens as its credentials, which may be late or refused. */
@@ -95,7 +106,18 @@ final class Client {
                 .name(name + "-" + what)
                 .cluster(FaultyCluster.NAME)
                 .sessionTtl(sessionTtl)
-                .requestTimeout(Duration.ofSeconds(15))
+                .requestTimeout(REQUEST_TIMEOUT)
+                .connect(endpoints);
+    }
+
+    /** The same for cached leases, of which it keeps few, and not for long. */
+    NamespaceManager connectToCache(String what, Duration sessionTtl) {
+        return Certificates.client()
+                .name(name + "-" + what)
+                .cluster(FaultyCluster.NAME)
+                .sessionTtl(sessionTtl)
+                .requestTimeout(REQUEST_TIMEOUT)
+                .cachedLeases(12, Duration.ofSeconds(3))
                 .connect(endpoints);
     }
 
@@ -115,7 +137,7 @@ final class Client {
                 .name(name + "-" + what)
                 .cluster(FaultyCluster.NAME)
                 .sessionTtl(sessionTtl)
-                .requestTimeout(Duration.ofSeconds(15))
+                .requestTimeout(REQUEST_TIMEOUT)
                 .followLeader(false)
                 .connect(endpoints);
     }
@@ -126,7 +148,7 @@ final class Client {
                 .name(name + "-user")
                 .cluster(FaultyCluster.NAME)
                 .sessionTtl(sessionTtl)
-                .requestTimeout(Duration.ofSeconds(15))
+                .requestTimeout(REQUEST_TIMEOUT)
                 .connect(endpoints);
     }
 
@@ -142,5 +164,13 @@ final class Client {
         }
         String outcome = failure.outcome() == Outcome.NOT_APPLIED ? "not " : "unknown ";
         history.answer(id, outcome + failure.code());
+    }
+
+    /** The same for a future. */
+    void failed(long id, ExecutionException failure) {
+        if (!(failure.getCause() instanceof WhatnotException cause)) {
+            throw new AssertionError("a request failed in an unknown way", failure);
+        }
+        failed(id, cause);
     }
 }

@@ -46,17 +46,20 @@ final class ClientProcess {
     public static void main(String[] arguments) throws Exception {
         try (History history = new History(Path.of(arguments[2]))) {
             Client client = new Client(arguments[0], arguments[1], history, Long.parseLong(arguments[4]));
-            new ClientProcess(client, Long.parseLong(arguments[3])).run(arguments[5]);
+            Rows rows = new Rows(Path.of(arguments[2]).resolveSibling("rows"));
+            new ClientProcess(client, Long.parseLong(arguments[3])).run(arguments[5], rows);
         }
     }
 
-    private void run(String counters) throws Exception {
+    private void run(String counters, Rows rows) throws Exception {
         try (NamespaceManager writer = client.connectWithTokens("writer", Duration.ofSeconds(4));
                 NamespaceManager holder = client.connectWithTokens("holder", Duration.ofSeconds(3));
                 NamespaceManager watcher = client.connect("watcher", Duration.ofSeconds(4));
                 NamespaceManager waiter = client.connectToAnyNode("waiter", Duration.ofSeconds(4));
                 NamespaceManager other = client.connectToAnyNode("other", Duration.ofSeconds(4));
                 NamespaceManager user = client.connectAsUser(Duration.ofSeconds(4));
+                NamespaceManager cacher = client.connectToCache("cacher", Duration.ofSeconds(3));
+                NamespaceManager keeper = client.connect("keeper", Duration.ofSeconds(6));
                 OpenObjects objects = new OpenObjects(client, Client.namespace(writer));
                 BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             begin(Client.namespace(writer), Client.namespace(holder), Client.namespace(watcher), counters);
@@ -66,6 +69,8 @@ final class ClientProcess {
                 begin(new RightsUseLoad(client, Client.namespace(user)), 20);
             }
             begin(new WaitLoad(client, Client.namespace(other), client.name() + "-w1"), 100);
+            beginCaching(Client.namespace(cacher), Client.namespace(keeper), Client.namespace(writer));
+            begin(new CoherenceLoad(client, Client.namespace(keeper), rows));
             RateLoad rates = new RateLoad(client);
             begin(rates, 1);
             begin(unused -> objects.openMissing(), 500);
@@ -139,6 +144,22 @@ final class ClientProcess {
             caches.add(cache);
             begin(cache, 1);
         }
+    }
+
+    private void beginCaching(Namespace cacher, Namespace keeper, Namespace asker) {
+        for (int i = 0; i < 3; i++) {
+            begin(new UseLoad(client, cacher, client.name() + "-u" + i), 60);
+        }
+        begin(new RecallLoad(client, keeper, asker), 300);
+        for (int i = 0; i < NestedUseLoad.THREADS; i++) {
+            begin(new NestedUseLoad(client, cacher, i), 1);
+        }
+    }
+
+    private void begin(CoherenceLoad cache) {
+        begin(cache::read, 60);
+        begin(cache::read, 60);
+        begin(cache::write, 600);
     }
 
     /** Begins a workload in a thread of its own, which pauses up to so long after each step. */

@@ -2,6 +2,7 @@ package io.whatnot.node.faults;
 
 import io.whatnot.client.DeadlockException;
 import io.whatnot.client.LeaseContext;
+import io.whatnot.client.LeaseRequest;
 import io.whatnot.client.LockTimeoutException;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.WhatnotException;
@@ -31,9 +32,15 @@ final class DeadlockLoad implements Load {
     private final Client client;
     private final Namespace namespace;
     private final String owner;
+    private final boolean isCached;
     private long rounds;
 
     DeadlockLoad(Client client, Namespace namespace, String owner) {
+        this(client, namespace, owner, false);
+    }
+
+    DeadlockLoad(Client client, Namespace namespace, String owner, boolean isCached) {
+        this.isCached = isCached;
         this.client = client;
         this.namespace = namespace;
         this.owner = owner;
@@ -41,17 +48,24 @@ final class DeadlockLoad implements Load {
 
     @Override
     public void step(Random random) throws InterruptedException {
-        String label = owner + "." + ++rounds;
         List<String> places = new ArrayList<>(PLACES);
         Collections.shuffle(places, random);
+        List<String> some = places.subList(0, 2 + random.nextInt(2));
+        take(some.stream().map(place -> target(place, random)).toList(), 0, random);
+    }
+
+    /** One round: a new owner takes the targets in this order, with a pause after each, and then lets go of all. */
+    void take(List<Target> targets, int pauseMillis, Random random) throws InterruptedException {
+        String label = owner + "." + ++rounds;
         List<Held> held = new ArrayList<>();
         try {
-            for (String place : places.subList(0, 2 + random.nextInt(2))) {
-                boolean granted = lock(target(place, random), label, held);
+            for (Target target : targets) {
+                boolean granted = lock(target, label, held);
                 held.forEach(each -> Proof.note(client.history(), each.lease, each.id));
                 if (!granted) {
                     return;
                 }
+                TimeUnit.MILLISECONDS.sleep(pauseMillis);
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(5)));
             held.forEach(each -> Proof.note(client.history(), each.lease, each.id));
@@ -77,14 +91,14 @@ final class DeadlockLoad implements Load {
     }
 
     private boolean lock(Target target, String label, List<Held> held) throws InterruptedException {
-        long id = client.history().begin("storm " + LeaseLoad.words(List.of(target)) + " " + label);
+        long id = client.history()
+                .begin((isCached ? "nested " : "storm ") + LeaseLoad.words(List.of(target)) + " " + label);
+        LeaseRequest request = namespace.leaseAll(target).owner(label).waitTimeout(WAIT);
+        if (!isCached || !held.isEmpty()) { // with a listener, a first request would not wait inside the client
+            request = request.onQueued(position -> client.history().note('q', id, "waits"));
+        }
         try {
-            LeaseContext lease = namespace
-                    .leaseAll(target)
-                    .owner(label)
-                    .waitTimeout(WAIT)
-                    .onQueued(position -> client.history().note('q', id, "waits"))
-                    .acquire();
+            LeaseContext lease = (isCached ? request.cached() : request).acquire();
             client.history().note('g', id, lease.token() + " " + lease.id());
             held.add(new Held(id, lease));
             return true;

@@ -13,7 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>A line is {@code nanos kind id words…}. The kinds: {@code b} something begins, {@code a} it is answered, {@code q} a
  * request for a lease waits, {@code g} it is granted, {@code k} the lease can be proven to be held then, {@code w} a watch
- * was told something, {@code o} news of an open object, {@code l} a leader's body has worked, {@code v} a guarantee is broken.
+ * was told something, {@code o} news of an open object, {@code l} a leader's body has worked, {@code c} what was read
+ * under cached leases, {@code v} a guarantee is broken.
  */
 final class History implements AutoCloseable {
     private final FileOutputStream file;

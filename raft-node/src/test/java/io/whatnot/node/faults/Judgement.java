@@ -24,6 +24,7 @@ final class Judgement {
     private final PruneChecker prunes;
     private final RateChecker rates;
     private final RightsChecker rights;
+    private final CachingJudgement caching;
     private final OpenObjectChecker objects = new OpenObjectChecker(this::violated);
     private final ElectionChecker elections = new ElectionChecker(this::violated);
     private final List<String> violations = new ArrayList<>();
@@ -51,6 +52,7 @@ final class Judgement {
         prunes = new PruneChecker(losses, this::violated);
         rates = new RateChecker(losses, leaders, this::violated);
         rights = new RightsChecker(this::violated);
+        caching = new CachingJudgement(losses, this::violated);
     }
 
     void violated(String guarantee, String words) {
@@ -67,6 +69,9 @@ final class Judgement {
     }
 
     void read(Line line) {
+        if (caching.read(line)) {
+            return; // not counted as operations: hits are always answered, and would hide the share of unknown ones
+        }
         switch (line.kind()) {
             case 'b' -> begin(line);
             case 'a' -> answer(line);
@@ -192,6 +197,7 @@ final class Judgement {
         rates.conclude();
         rights.conclude();
         elections.conclude();
+        caching.conclude(operations);
     }
 
     long operations() {
@@ -218,7 +224,7 @@ final class Judgement {
 
     /** How much there was to judge. */
     List<String> summary() {
-        return List.of(
+        List<String> lines = new ArrayList<>(List.of(
                 "operations: " + counts,
                 registers.judged() + " operations on registers, put in order",
                 leases.summary(),
@@ -232,6 +238,8 @@ final class Judgement {
                 rates.summary(),
                 rights.summary(),
                 objects.summary(),
-                elections.summary());
+                elections.summary()));
+        lines.addAll(caching.summary());
+        return lines;
     }
 }

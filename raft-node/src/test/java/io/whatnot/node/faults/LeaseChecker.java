@@ -17,19 +17,27 @@ import org.jspecify.annotations.Nullable;
  * What must hold of leases by what clients were told and could prove: conflicting ones never overlap in time (I2), nobody
  * changes what another holds, nor under a lease that has ended (I3), tokens grow (I4), and of two requests that are in each
  * other's way the later is not granted first (I5). Each request is of an owner of its own, which holds nothing else, so
- * there is no exception to any of it; but for those of W5, of which the last is not judged.
+ * there is no exception to any of it; but for those of W5, of which the last is not judged. Nor is it of uses of
+ * cached leases, which may also have the token of an earlier use in their client.
  */
 final class LeaseChecker {
     private static final class Lease extends Grants.Grant {
         /** Whether its owner holds nothing else, so that nobody may pass it. */
         final boolean alone;
 
+        final boolean isUse;
         final List<Target> targets;
 
-        Lease(String name, boolean alone, List<Target> targets, long askedNanos) {
+        Lease(String name, String kind, List<Target> targets, long askedNanos) {
             super(name, askedNanos);
-            this.alone = alone;
+            this.alone = kind.equals("lease");
+            this.isUse = kind.equals("use") || kind.equals("nested");
             this.targets = targets;
+        }
+
+        boolean mayFollow(Lease before) {
+            return before.token < token
+                    || (isUse && before.token == token && clientOf(name).equals(clientOf(before.name)));
         }
 
         boolean conflictsWith(Lease other) {
@@ -45,7 +53,8 @@ final class LeaseChecker {
     /**
      * A change that was accepted.
      *
-     * @param under the lease that it named; null if none
+     * @param under the lease that it named, or that its owner had; null if none
+     * @param isFenced whether it named the lease
      */
     private record Change(
             String name,
@@ -53,13 +62,15 @@ final class LeaseChecker {
             long beganNanos,
             long endedNanos,
             long revision,
-            @Nullable Lease under) {}
+            @Nullable Lease under,
+            boolean isFenced) {}
 
     private record Begun(
             String name,
             Target target,
             long nanos,
-            @Nullable Lease under) {}
+            @Nullable Lease under,
+            boolean isFenced) {}
 
     private final Losses losses;
     private final BiConsumer<String, String> violated;
@@ -79,7 +90,7 @@ final class LeaseChecker {
         for (String target : line.word(1).split(",", -1)) {
             targets.add(target(target));
         }
-        leases.asked(new Lease(line.what(), line.word(0).equals("lease"), targets, line.nanos()));
+        leases.asked(new Lease(line.what(), line.word(0), targets, line.nanos()));
     }
 
     /** A target as {@link LeaseLoad#words} writes it. */
@@ -104,16 +115,28 @@ final class LeaseChecker {
 
     void changing(Line line) {
         Target target = Target.element(line.word(1));
-        String client = line.what().substring(0, line.what().indexOf('#') + 1);
-        Lease under = line.word(0).equals("under") ? leases.byName().get(client + line.word(2)) : null;
-        begun.put(line.what(), new Begun(line.what(), target, line.nanos(), under));
+        Lease under = line.words().size() > 2 ? leases.byName().get(clientOf(line.what()) + line.word(2)) : null;
+        begun.put(
+                line.what(),
+                new Begun(
+                        line.what(), target, line.nanos(), under, !line.word(0).equals("owned")));
+    }
+
+    private static String clientOf(String name) {
+        return name.substring(0, name.indexOf('#') + 1);
     }
 
     void answered(Line line) {
         Begun change = begun.remove(line.what());
         if (change != null && line.word(0).equals("ok")) {
-            changes.add(
-                    new Change(change.name, change.target, change.nanos, line.nanos(), line.number(1), change.under));
+            changes.add(new Change(
+                    change.name,
+                    change.target,
+                    change.nanos,
+                    line.nanos(),
+                    line.number(1),
+                    change.under,
+                    change.isFenced));
         }
     }
 
@@ -181,7 +204,7 @@ final class LeaseChecker {
         leases.granted().forEach(lease -> byToken.put(lease.token, lease));
         for (Change change : changes) {
             Lease under = change.under;
-            if (under == null || under.token == 0) {
+            if (under == null || under.token == 0 || !change.isFenced) {
                 continue;
             }
             byToken.subMap(under.token, false, Math.max(under.token + 1, change.revision), false)
@@ -201,9 +224,9 @@ final class LeaseChecker {
         Map<AbsolutePath, Lease> latest = new HashMap<>();
         for (Lease lease : provenByStart()) {
             for (Target target : lease.targets) {
-                if (target.mode() == Mode.EXCLUSIVE) {
+                if (target.mode() == Mode.EXCLUSIVE && lease.token != UseChecker.NO_TOKEN) {
                     Lease before = latest.put(target.path(), lease);
-                    if (before != null && before.token >= lease.token) {
+                    if (before != null && !lease.mayFollow(before)) {
                         violated.accept(
                                 "I4 tokens grow on a path",
                                 lease + " was held on " + target.path() + " after " + before);

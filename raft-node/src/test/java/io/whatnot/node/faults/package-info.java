@@ -3,7 +3,7 @@
  * processes of their own that write down what they do, and checkers that judge it afterwards. {@link
  * io.whatnot.node.faults.FaultsMain} is the program; docs/testing.md tells how to run it.
  *
- * <p>The groups of faults are:
+ * <p>Each process has its own hosts file, and its JVM caches an address for 1 s. The groups of faults are:
  *
  * <ul>
  *   <li>{@code kill}: {@code kill -9} of the leader, a follower, a minority, all but one node, or all nodes.
@@ -30,6 +30,11 @@
  * open for its whole life. It tries them after each fault of the last three groups, and at the end. Each must work
  * within 30 s, and only the lease may end. Its session has the default ttl, and must outlast the faults of {@code
  * silence} and {@code address}. The bodies of two leaders must never work at once.
+ *
+ * <p><b>Cached leases</b> have workloads of their own, on paths that are quiet enough for hits: uses and locks beside
+ * ordinary leases and changes (C1), idle leases that another session needs (C2), nested uses that deadlock (C3), and
+ * coherent caches over a file that all clients map (C4). Their operations are counted apart. A run with 20,000 other
+ * operations fails if it lacks hits, recalls, deadlocks or updates.
  *
  * <p><b>Elastic members.</b> With {@code record}, the script plays a platform that has a record and proves deaths,
  * sometimes late. With {@code dns}, it keeps a true hosts file, and {@code trustAfter} is 8 s. Overlapping faults
