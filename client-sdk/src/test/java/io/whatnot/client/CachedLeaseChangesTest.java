@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Value;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +46,21 @@ final class CachedLeaseChangesTest extends CachingClients {
                         .commit()
                         .succeeded())
                 .isTrue();
+    }
+
+    @Test
+    void aChangeDoesNotFailBecauseOfItsOwnersUseThatEndsBeforeTheAnswer() {
+        LeaseContext anns = granted(ns.lease("/a").cached().shared().owner("ann"));
+        LeaseContext bobs = granted(ns.lease("/a").cached().shared().owner("bob"));
+        tried(others.lease("/a")); // after this recall, the cluster knows only that the lease is in use
+        bobs.close();
+        List<FakeCall> puts = new ArrayList<>();
+        node.next(FakeCall.of(ElementCommand.Put.class), puts::add);
+        CompletableFuture<?> put = ns.putAsync("/a", X, Put.with().owner("ann"));
+        Result refused = puts.get(0).carryOut();
+        anns.close();
+        puts.get(0).answer(refused);
+        assertThat(put).isCompleted();
     }
 
     @Test

@@ -55,7 +55,7 @@ final class UsesInChanges implements Uses {
         if (own != null) {
             relied.add(own);
         }
-        List<OwnerState> unknown = new ArrayList<>(0);
+        List<LeaseUse> unknown = new ArrayList<>(0);
         relied.forEach(use -> addIfNotRevealed(use.owner, unknown));
         if (sender != null) {
             addIfNotRevealed(sender, unknown);
@@ -135,14 +135,17 @@ final class UsesInChanges implements Uses {
         return use.targets().stream().anyMatch(held -> held.covers(changed));
     }
 
-    private static void addIfNotRevealed(OwnerState owner, List<OwnerState> owners) {
+    private static void addIfNotRevealed(OwnerState owner, List<LeaseUse> uses) {
         if (!owner.uses().stream().allMatch(LeaseUse::isRevealed)) {
-            owners.add(owner);
+            uses.addAll(owner.uses());
         }
     }
 
-    /** @param unknown the owners that the cluster may take for several, because it has not seen their uses */
-    private record Change(String owner, Command command, List<LeaseUse> relied, List<OwnerState> unknown)
+    /**
+     * @param unknown the uses of the owners that the cluster may take for several, because it has not seen them all. They may end
+     *     before the answer comes
+     */
+    private record Change(String owner, Command command, List<LeaseUse> relied, List<LeaseUse> unknown)
             implements Attempt {
         @Override
         public boolean clearUp(Refused refused) {
@@ -150,14 +153,13 @@ final class UsesInChanges implements Uses {
                     && refused.detail() instanceof Detail.Blocked blocked
                     && blocked.blockers().stream().anyMatch(by -> isOfAnUnknownOwner(by.id(), by.owner()));
             if (mayBeItsOwn) {
-                unknown.forEach(OwnerState::revealUses);
+                unknown.forEach(use -> use.owner.revealUses());
             }
             return mayBeItsOwn;
         }
 
         private boolean isOfAnUnknownOwner(LeaseId lease, String label) {
             return unknown.stream()
-                    .flatMap(each -> each.uses().stream())
                     .anyMatch(use -> use.id().session() == lease.session()
                             && (use.id().equals(lease) || use.owner.label.equals(label)));
         }
