@@ -3,6 +3,8 @@ package io.whatnot.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.model.Caching;
+import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.Value;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReadWriteLock;
 import org.junit.jupiter.api.Test;
@@ -102,6 +104,21 @@ final class CachedLeaseOwnersTest extends CachingClients {
     }
 
     @Test
+    void aReaderKeepsItsIdWhenItWaitsWhileOthersShareItsLease() {
+        LeaseContext anns = granted(cached(ns, "/a", "ann").shared());
+        LeaseContext bobs = granted(cached(ns, "/a", "bob").shared());
+        LeaseId id = anns.id();
+        granted(others.lease("/b"));
+        cached(ns, "/b", "ann").acquireAsync();
+        bobs.close();
+        assertThat(anns.id()).isEqualTo(id);
+        assertThat(ns.putAsync("/a", Value.of("x"), Put.with().lease(id))).isCompleted();
+        anns.close();
+        granted(others.lease("/a"));
+    }
+
+    @Test
+    @SuppressWarnings("LockNotBeforeTry") // the read lock stays held
     void aWriterMayBecomeAReader() {
         ReadWriteLock lock = ns.cachedReadWriteLock("/a");
         lock.writeLock().lock();

@@ -89,17 +89,13 @@ final class CachedLease implements ClientLease.Observer, LeaseStamp {
     LeaseUse begin(OwnerState owner) {
         LeaseUse use = new LeaseUse(this, owner);
         owner.add(use);
-        add(use);
-        return use;
-    }
-
-    private void add(LeaseUse use) {
         if (uses.isEmpty()) {
             all.idle.remove(this);
         }
         uses.add(use);
         usesBegun++;
         all.running++;
+        return use;
     }
 
     /** Ends a use. If that releases the lease, the future completes with the release. */
@@ -107,6 +103,10 @@ final class CachedLease implements ClientLease.Observer, LeaseStamp {
         uses.remove(use);
         all.running--;
         if (!uses.isEmpty()) {
+            OwnerState last = uses.get(0).owner;
+            if (use.owner != last && isUsedOnlyBy(last) && uses.stream().anyMatch(LeaseUse::isCopied)) {
+                handTo(last, () -> {}); // it may be waiting for this very lease, to upgrade
+            }
             return STILL_HELD;
         }
         if (line == null) {
@@ -164,14 +164,6 @@ final class CachedLease implements ClientLease.Observer, LeaseStamp {
     /** Asks for an ordinary lease for one of the owners that share this one. */
     void copyFor(OwnerState owner, LeaseTicket.Receiver receiver) {
         held.copyFor(owner.label, receiver);
-    }
-
-    /** Returns the retired lease that holds the copy, for this use alone. */
-    CachedLease copied(ClientLease copy, LeaseUse use) {
-        CachedLease own = new CachedLease(all, copy, null);
-        own.isAdopted = true;
-        own.add(use);
-        return own;
     }
 
     /** Records whether caching has saved a request, when it ends against the client's will. */

@@ -1,5 +1,6 @@
 package io.whatnot.client.internal.lease;
 
+import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LeaseStamp;
 import io.whatnot.client.LossReason;
 import io.whatnot.client.WhatnotException;
@@ -33,14 +34,17 @@ final class LeaseUse extends HeldLease {
 
     final OwnerState owner;
 
-    /** Changes if the owner gets a copy of a shared lease. */
-    private volatile CachedLease lease;
+    private final CachedLease lease;
     /** Equal to the lease's id, but an object of its own. So a change that names only the id still names one use. */
-    private volatile LeaseId id;
+    private final LeaseId id;
 
     private volatile State state = State.OPEN;
     private volatile LossReason reason = LossReason.UNPROVEN;
     private Visibility visibility;
+    /** Whether it has asked for a copy of the lease. The copy shows the cluster its owner; the use still relies on the lease. */
+    private boolean isCopied;
+
+    private @Nullable ClientLease copy;
     /** The unanswered calls that rely on this use. */
     private int calls;
     // Both null until they are needed.
@@ -92,14 +96,7 @@ final class LeaseUse extends HeldLease {
 
     @Override
     long leftNanos() {
-        while (state == State.OPEN) {
-            CachedLease used = lease;
-            long left = used.held.leftNanos();
-            if (left > 0 || used == lease) {
-                return left;
-            }
-        }
-        return 0;
+        return state == State.OPEN ? lease.held.leftNanos() : 0;
     }
 
     @Override
@@ -143,7 +140,7 @@ final class LeaseUse extends HeldLease {
         } else {
             state = State.CLOSED;
         }
-        owner.remove(this);
+        leaveOwner();
         context.lock().later(() -> {
             if (told != null) {
                 told.complete(why);
@@ -165,7 +162,11 @@ final class LeaseUse extends HeldLease {
         return visibility == Visibility.REVEALED;
     }
 
-    /** Makes it an ordinary lease of its owner: the lease itself, or a copy if other owners share it. */
+    boolean isCopied() {
+        return isCopied;
+    }
+
+    /** Gives its owner an ordinary lease: the lease itself, or a copy if other owners share it. */
     void reveal() {
         if (visibility != Visibility.HIDDEN || state == State.CLOSED || state == State.LOST) {
             return;
@@ -174,23 +175,32 @@ final class LeaseUse extends HeldLease {
         if (lease.isUsedOnlyBy(owner)) {
             lease.handTo(owner, () -> visibility = Visibility.REVEALED);
         } else {
+            isCopied = true;
             callBegins();
             lease.copyFor(owner, new CopyReceiver());
         }
     }
 
-    private final class CopyReceiver implements LeaseTicket.Receiver {
+    private final class CopyReceiver implements LeaseTicket.Receiver, ClientLease.Observer {
         @Override
-        public void granted(ClientLease copy) {
+        public void granted(ClientLease granted) {
             if (state == State.OPEN) {
-                CachedLease shared = lease;
-                lease = shared.copied(copy, LeaseUse.this);
-                id = copy.newId();
-                shared.remove(LeaseUse.this);
+                copy = granted;
+                granted.tell(this);
             } else {
-                copy.release();
+                granted.release();
             }
             answered();
+        }
+
+        @Override
+        public void ended(@Nullable LossReason why) {
+            copy = null;
+        }
+
+        @Override
+        public List<LeaseContext> shown(ClientLease granted) {
+            return List.of();
         }
 
         @Override
@@ -240,8 +250,15 @@ final class LeaseUse extends HeldLease {
 
     private CompletableFuture<Void> leave() {
         state = State.CLOSED;
-        owner.remove(this);
+        leaveOwner();
         return lease.remove(this);
+    }
+
+    private void leaveOwner() {
+        owner.remove(this);
+        if (copy != null) {
+            copy.release();
+        }
     }
 
     @Override
