@@ -20,6 +20,13 @@ public sealed interface LeaseCommand extends Command {
         return "cached:" + lease;
     }
 
+    /** Whether only cached leases are named as blockers. The refusal has recalled them, so a repeat may succeed. */
+    static boolean mayPassAfterRecall(Result.Refused refused) {
+        return refused.detail() instanceof Result.Detail.Blocked blocked
+                && !blocked.blockers().isEmpty()
+                && blocked.blockers().stream().allMatch(blocker -> blocker.caching() != Caching.NONE);
+    }
+
     /**
      * Requests a lease on all targets atomically. The request holds no target while it waits. If the target is a claim,
      * it requests slots from the nearest pool, at or above the path, that serves the path. A claim fails with
@@ -69,6 +76,14 @@ public sealed interface LeaseCommand extends Command {
         /** A request for an ordinary lease. */
         public Acquire(String namespace, List<Target> targets, long ttlMillis, long waitMillis, String label) {
             this(namespace, targets, ttlMillis, waitMillis, label, false, 0);
+        }
+
+        /** The audit log has this text. It names the caching only if the request asks for any. */
+        @Override
+        public String toString() {
+            return "Acquire[namespace=" + namespace + ", targets=" + targets + ", ttlMillis=" + ttlMillis
+                    + ", waitMillis=" + waitMillis + ", label=" + label + (cached ? ", cached=true" : "")
+                    + (copyOf == 0 ? "" : ", copyOf=" + copyOf) + "]";
         }
 
         private static void checkCaching(List<Target> targets, long ttlMillis) {

@@ -5,6 +5,7 @@ import io.whatnot.core.model.KeyOperation;
 import io.whatnot.core.model.KeyPaths;
 import io.whatnot.core.model.KeyRange;
 import io.whatnot.core.model.KeyRecord;
+import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Mode;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result.Refused;
@@ -19,45 +20,62 @@ import org.jspecify.annotations.Nullable;
 
 /** Protects keys from key commands while their paths are locked. These commands have no session, so they own no lock. */
 final class KeyLocks {
-    private KeyLocks() {}
+    private final Step step;
+    private final Request request;
+    private final KeySpace space;
+    private final KeyBudget budget;
+    private @Nullable Refused first;
 
-    /** Refuses operations that would change a locked key; null if they would not, or if the budget is spent. */
+    private KeyLocks(Step step, Request request, KeySpace space, KeyBudget budget) {
+        this.step = step;
+        this.request = request;
+        this.space = space;
+        this.budget = budget;
+    }
+
+    /**
+     * Refuses operations that would change a locked key; null if they would not, or if the budget is spent. It goes on after a
+     * key that only cached leases block, so that one attempt recalls the leases of all keys.
+     */
     static @Nullable Refused refuse(
             Step step, Request request, KeySpace space, List<KeyOperation> operations, KeyBudget budget) {
         if (!step.state.locks.isAnyHeldIn(space.name())) {
             return null;
         }
+        KeyLocks locks = new KeyLocks(step, request, space, budget);
         for (KeyOperation operation : operations) {
-            Refused refused = null;
-            if (operation instanceof KeyOperation.Put put) {
-                refused = refuseChange(step, request, space, put.key());
-            } else if (operation instanceof KeyOperation.Delete delete) {
-                refused = refuseDelete(step, request, space, delete.range(), budget);
-            }
-            if (refused != null) {
-                return refused;
+            if (!locks.check(operation)) {
+                break;
             }
         }
-        return null;
+        return locks.first;
     }
 
-    private static @Nullable Refused refuseDelete(
-            Step step, Request request, KeySpace space, KeyRange range, KeyBudget budget) {
+    /** Like the other checks, returns whether to go on. */
+    private boolean check(KeyOperation operation) {
+        if (operation instanceof KeyOperation.Put put) {
+            return check(put.key());
+        }
+        return !(operation instanceof KeyOperation.Delete delete) || check(delete.range());
+    }
+
+    private boolean check(KeyRange range) {
         Target all = new Target(KeyPaths.containing(range), Scope.PREFIX, Mode.EXCLUSIVE);
         if (!step.state.locks.isHeldAgainst(space.name(), List.of(all), Owner.of(request))) {
-            return null;
+            return true;
         }
         for (Iterator<KeyRecord> records = space.records(range); records.hasNext() && budget.look(); ) {
-            Refused refused = refuseChange(step, request, space, records.next().key());
-            if (refused != null) {
-                return refused;
+            if (!check(records.next().key())) {
+                return false;
             }
         }
-        return null;
+        return true;
     }
 
-    private static @Nullable Refused refuseChange(Step step, Request request, KeySpace space, Key key) {
-        return LockGuard.refuseMutation(
+    private boolean check(Key key) {
+        Refused refused = LockGuard.refuseMutation(
                 step, request, space.name(), 0, LockGuard.elementTargets(KeyPaths.deciding(key), List.of()));
+        first = first != null ? first : refused;
+        return refused == null || LeaseCommand.mayPassAfterRecall(refused);
     }
 }

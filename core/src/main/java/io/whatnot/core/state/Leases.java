@@ -147,7 +147,7 @@ final class Leases {
     /** Whether a request that is granted now may be cached: nobody waits for it, and it is no re-entrance. */
     private static boolean mayBeCached(State state, WaitingRequest request) {
         return request.cached()
-                && !state.locks.isHeldAgainst(request.namespace(), request.targets(), Owner.ofCached(request.id()))
+                && !state.locks.isHeldAgainst(request.namespace(), request.targets(), Owner.NOBODY)
                 && !state.locks.contention().isAwaited(request.namespace(), request.targets());
     }
 

@@ -65,10 +65,10 @@ final class NamespaceCommands {
         if (!state.elements.hasNamespace(namespace)) {
             return Namespaces.noSuch(namespace);
         }
-        Lease anothers =
-                state.locks.leaseOfAnother(namespace, request.session()).orElse(null);
-        if (anothers != null) {
+        if (state.locks.leaseOfAnother(namespace, request.session()).isPresent()) {
             Recalls.recallAgainst(step, namespace, List.of(Target.prefix("/")), Owner.of(request));
+            Lease anothers =
+                    state.locks.leaseOfAnother(namespace, request.session()).orElseThrow();
             return new Refused(
                     ErrorCode.LOCKED,
                     "namespace " + namespace + " can't be dropped: "

@@ -66,12 +66,14 @@ final class Recalls {
     static @Nullable Refused adopt(Step step, Lease lease, String label) {
         State state = step.state;
         Owner owner = label.isEmpty() ? lease.owner() : new Owner(lease.id().session(), label, 0);
+        if (owner.equals(lease.owner()) && lease.caching() == Caching.NONE) {
+            return null;
+        }
         if (!owner.equals(lease.owner()) && !mayChangeItsOwner(state, lease, owner)) {
             return new Refused(
                     ErrorCode.INVALID_ARGUMENT,
-                    "owner \"" + label + "\" can't adopt lease " + lease.id()
-                            + ": it was not granted as cached, has been"
-                            + " adopted, or its owner holds a conflicting lease; ask for a lease instead");
+                    "owner \"" + label + "\" can't adopt lease " + lease.id() + ": it was not granted as cached,"
+                            + " has been adopted, or its owner holds a conflicting lease; ask for a lease instead");
         }
         state.locks.end(lease);
         state.locks.grant(lease.with(owner, Caching.NONE));
@@ -106,8 +108,8 @@ final class Recalls {
             return new Refused(
                     ErrorCode.INVALID_ARGUMENT,
                     asked.targets() + " in " + asked.namespace() + " can't be a copy of lease " + id
-                            + ", which must be a"
-                            + " cached lease on the same targets that no owner has adopted; ask for a lease instead");
+                            + ", which must be a cached lease on the same targets that no owner has adopted;"
+                            + " ask for a lease instead");
         }
         state.sessions.own(asked.id(), asked.targets().size());
         Result granted = Leases.grant(step, asked, asked.owner(), Caching.NONE, lease.token());

@@ -3,6 +3,7 @@ package io.whatnot.core.state;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
@@ -90,29 +91,40 @@ final class TransactionCommands {
         throw new AssertionError(compare);
     }
 
-    /** Executes the operations in order. Returns a refusal if one fails or a limit is exceeded; otherwise null. */
+    /**
+     * Executes the operations in order. Returns the first refusal if one fails or a limit is exceeded; otherwise null. It goes on
+     * after an operation that only cached leases block, so that one attempt recalls the leases of all operations.
+     */
     private static @Nullable Refused carryOut(
             Step step, Request request, String namespace, List<Operation> operations, List<Result> results) {
         long answerBytes = 0;
+        Refused first = null;
         for (Operation operation : operations) {
             Result result = carryOut(step, request, namespace, operation);
             results.add(result);
             if (result instanceof Refused refused) {
-                return new Refused(
-                        refused.code(),
-                        "operation " + results.size() + " of the transaction, " + operation
-                                + ", was refused, so the transaction changed nothing: " + refused.message(),
-                        refused.detail());
+                first = first != null ? first : refusalOfAll(results.size(), operation, refused);
+                if (!LeaseCommand.mayPassAfterRecall(refused)) {
+                    return first;
+                }
             }
             if (result instanceof Result.Found found) {
                 answerBytes += found.element().map(TransactionCommands::bytes).orElse(0L);
             }
             Refused tooMuch = refuseTooMuch(step, answerBytes);
             if (tooMuch != null) {
-                return tooMuch;
+                return first != null ? first : tooMuch;
             }
         }
-        return null;
+        return first;
+    }
+
+    private static Refused refusalOfAll(int number, Operation operation, Refused refused) {
+        return new Refused(
+                refused.code(),
+                "operation " + number + " of the transaction, " + operation
+                        + ", was refused, so the transaction changed nothing: " + refused.message(),
+                refused.detail());
     }
 
     private static Result carryOut(Step step, Request request, String namespace, Operation operation) {

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
@@ -45,6 +46,7 @@ public final class StateMemory {
         print("an element with a value of 128 bytes", state -> state::put);
         print("a lease of an asynchronous call", state -> i -> state.lock(i, "", "/locks/l" + i, 0));
         print("a lease of a thread", state -> i -> state.lock(i, "thread-" + i, "/locks/l" + i, 0));
+        print("a cached lease", state -> i -> state.cache(i, "/locks/l" + i));
         print("a request that waits, 64 for a lock", state -> i -> state.lock(i, "", "/hot/" + i / 64, HOUR));
         print("a session", state -> i -> open(1_000 + i));
     }
@@ -94,6 +96,11 @@ public final class StateMemory {
         return request(number, owner, Long.MAX_VALUE, lock);
     }
 
+    private ByteString cache(int number, String path) {
+        LeaseCommand lock = new LeaseCommand.Acquire("default", List.of(Target.element(path)), 0, 0, "", true, 0);
+        return request(number, "", Long.MAX_VALUE, lock);
+    }
+
     /** Whose client has the answers below that sequence, and at most all before this one. */
     private ByteString request(int number, String owner, long mark, Command command) {
         int client = number % sessions.length;
@@ -104,8 +111,8 @@ public final class StateMemory {
 
     private List<Result> apply(List<ByteString> requests) {
         try {
-            List<Result> results = machine.apply(
-                            EntryCodec.decode(ByteString.copyFrom(EntryCodec.encode(timeMillis++, requests))))
+            List<Result> results = machine.apply(EntryCodec.decode(
+                            ByteString.copyFrom(EntryCodec.encode(timeMillis++, requests, FeatureLevel.NEWEST))))
                     .results();
             for (Result result : results) {
                 if (result instanceof Result.Refused) {

@@ -20,6 +20,16 @@ class CommandTest {
     // ---- namespaces
 
     @Test
+    void theTextOfARequestForALeaseNamesTheCachingOnlyIfItAsksForAny() {
+        List<Target> a = List.of(Target.element("/a").shared());
+        String start = "Acquire[namespace=n, targets=[/a (shared)], ttlMillis=0, waitMillis=5, label=x";
+
+        assertThat(new LeaseCommand.Acquire("n", a, 0, 5, "x")).hasToString(start + "]");
+        assertThat(new LeaseCommand.Acquire("n", a, 0, 5, "x", true, 0)).hasToString(start + ", cached=true]");
+        assertThat(new LeaseCommand.Acquire("n", a, 0, 5, "x", false, 7)).hasToString(start + ", copyOf=7]");
+    }
+
+    @Test
     void aNamespacesNameIs1To64OfASmallAlphabetAndStartsWithALetterOrDigit() {
         for (String name : List.of("a", "0", "a.b_c-d", "9lives", "x".repeat(64))) {
             assertThat(new NamespaceCommand.Create(name).namespace()).isEqualTo(name);

@@ -179,6 +179,19 @@ final class Letters {
         return about(session, "releases its latest", (lease, past) -> new LeaseCommand.Release(lease));
     }
 
+    static Command cache(long wait, Target... targets) {
+        return new LeaseCommand.Acquire(NAMESPACE, List.of(targets), 0, wait, "", true, 0);
+    }
+
+    /** Of the session's first request, so that an owner can adopt it while a later one waits. */
+    static Letter adoptFirst(long session, String owner) {
+        return ask(session, owner, new LeaseCommand.Adopt(1));
+    }
+
+    static Letter copyFirst(long session, String owner, Target target) {
+        return ask(session, owner, new LeaseCommand.Acquire(NAMESPACE, List.of(target), 0, 0, "", false, 1));
+    }
+
     static Letter cancel(long session) {
         return about(session, "cancels its latest", (lease, past) -> new LeaseCommand.Cancel(lease));
     }

@@ -21,6 +21,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
@@ -38,12 +39,20 @@ class ModelTest {
     @Test
     void theStateMachineDoesWhatTheSpecificationSays(TestInfo test) {
         long wanted = TestSize.of("model.commands", 30_000, 1_000_000);
-        Seeds.of(test).runWhile(begun -> commands.get() < wanted, this::run);
+        run(test, wanted, Workload::new);
+    }
+
+    @Test
+    void itDoesSoForClientsThatCacheLeases(TestInfo test) {
+        run(test, TestSize.of("model.commands", 6_000, 500_000), Workload::withCachedLeases);
+    }
+
+    private void run(TestInfo test, long wanted, LongFunction<Workload> workloads) {
+        Seeds.of(test).runWhile(begun -> commands.get() < wanted, (seed, steps) -> run(workloads.apply(seed), steps));
         System.out.println(commands + " commands");
     }
 
-    private void run(long seed, Steps steps) throws IOException {
-        Workload workload = new Workload(seed);
+    private void run(Workload workload, Steps steps) throws IOException {
         ReferenceModel model = new ReferenceModel(workload.limits());
         NamespaceStateMachine machine = new NamespaceStateMachine(Comparison.settings(workload.limits()));
         NamespaceStateMachine other = new NamespaceStateMachine(Comparison.settings(workload.limits()));

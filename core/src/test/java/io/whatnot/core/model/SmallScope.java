@@ -7,10 +7,13 @@ import static io.whatnot.core.model.Letters.NAMESPACE;
 import static io.whatnot.core.model.Letters.about;
 import static io.whatnot.core.model.Letters.acknowledge;
 import static io.whatnot.core.model.Letters.acquire;
+import static io.whatnot.core.model.Letters.adoptFirst;
 import static io.whatnot.core.model.Letters.again;
 import static io.whatnot.core.model.Letters.ask;
+import static io.whatnot.core.model.Letters.cache;
 import static io.whatnot.core.model.Letters.cancel;
 import static io.whatnot.core.model.Letters.cancelOfTheOneToCome;
+import static io.whatnot.core.model.Letters.copyFirst;
 import static io.whatnot.core.model.Letters.delete;
 import static io.whatnot.core.model.Letters.element;
 import static io.whatnot.core.model.Letters.heartbeat;
@@ -72,6 +75,13 @@ record SmallScope(
                 new SmallScope("transactions", FeatureLevel.TRANSACTIONS, transactions()),
                 new SmallScope("pools", FeatureLevel.SEMAPHORE_POOLS, pools()),
                 new SmallScope("deadlocks that stay", FeatureLevel.NAMESPACE_SETTINGS, deadlocksThatStay()),
+                new SmallScope(
+                        "cached leases",
+                        FeatureLevel.TWELFTH,
+                        SessionCommand.TTL_MILLIS_MIN,
+                        List.of(together(ask(1, "x", cache(0, shared(A))), ask(2, "x", acquire(0, 0, element(C))))),
+                        caching(),
+                        List.of()),
                 ofPruning("policies", List.of(together(register(B), ask(1, "", put(C, 0, false)))), policies()),
                 ofPruning(
                         "what is idle",
@@ -97,6 +107,19 @@ record SmallScope(
                 heartbeat(2),
                 pass(300),
                 pass(700));
+    }
+
+    private static List<Letter> caching() {
+        return List.of(
+                ask(1, "x", cache(5_000, element(C))),
+                ask(1, "x", cache(5_000, element(A))),
+                ask(2, "x", cache(5_000, prefix(A))),
+                ask(2, "y", put(A, 0, false)),
+                adoptFirst(1, "x"),
+                adoptFirst(1, ""),
+                copyFirst(1, "x", shared(A)),
+                ask(1, "", new LeaseCommand.Release(1)),
+                cancel(2));
     }
 
     private static List<Letter> modes() {

@@ -192,6 +192,19 @@ public final class Client {
         return new LeaseCommand.Acquire(namespace, List.of(targets), ttlMillis, waitMillis, "");
     }
 
+    /** Asks for a cached lease, and waits. */
+    public Result cache(Target... targets) {
+        return send(new LeaseCommand.Acquire(namespace, List.of(targets), 0, WAIT, "", true, 0));
+    }
+
+    public Result adopt(LeaseId lease) {
+        return send(new LeaseCommand.Adopt(lease.sequence()));
+    }
+
+    public Result copy(LeaseId lease, Target... targets) {
+        return send(new LeaseCommand.Acquire(namespace, List.of(targets), 0, 0, "", false, lease.sequence()));
+    }
+
     // ---- pools
 
     /** Makes a pool of its path alone. */

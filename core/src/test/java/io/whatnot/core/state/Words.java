@@ -2,6 +2,7 @@ package io.whatnot.core.state;
 
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.Blocker;
+import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.LeaseId;
@@ -65,7 +66,7 @@ public final class Words {
         if (answer instanceof Result.Granted granted) {
             return "granted " + id(granted.id()) + " with token " + granted.token()
                     + (granted.deadlineMillis() == 0 ? "" : " until " + granted.deadlineMillis())
-                    + (granted.pool() == null ? "" : ", of pool " + granted.pool());
+                    + (granted.pool() == null ? "" : ", of pool " + granted.pool()) + caching(granted.caching());
         }
         if (answer instanceof Result.Queued queued) {
             return "queued " + id(queued.id()) + place(queued.position(), queued.blockers());
@@ -151,7 +152,18 @@ public final class Words {
 
     /** {@code ann.3 holds /a}, {@code bob.1 waits for /a}. */
     public String blocker(Blocker blocker) {
-        return id(blocker.id()) + (blocker.waiting() ? " waits for " : " holds ") + blocker.target();
+        return id(blocker.id())
+                + (blocker.waiting() ? " waits for " : " holds ")
+                + blocker.target()
+                + caching(blocker.caching());
+    }
+
+    private static String caching(Caching caching) {
+        return switch (caching) {
+            case NONE -> "";
+            case CACHED -> " (cached)";
+            case RECALLED -> " (recalled)";
+        };
     }
 
     private String element(ElementView element) {

@@ -1,6 +1,7 @@
 package io.whatnot.core.testing;
 
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Scope;
@@ -13,6 +14,7 @@ import io.whatnot.core.state.lock.LockTrees;
 import io.whatnot.core.state.lock.Locks;
 import io.whatnot.core.state.lock.Owner;
 import io.whatnot.core.state.lock.Pools;
+import io.whatnot.core.state.lock.Recallable;
 import io.whatnot.core.state.lock.WaitingRequest;
 import io.whatnot.core.state.map.Edit;
 import io.whatnot.core.state.map.OrderedMap;
@@ -32,6 +34,8 @@ import java.util.function.Predicate;
 
 /** What must hold of every published state. */
 public final class Invariants {
+    private static final List<Target> EVERYTHING = List.of(Target.prefix("/"));
+
     private final State state;
     private final List<Lease> leases = new ArrayList<>();
     private final List<WaitingRequest> waiting = new ArrayList<>();
@@ -65,6 +69,9 @@ public final class Invariants {
                     lease.value().targets(),
                     lease.value().owner(),
                     lease.value().label());
+            bytes += lease.value().caching() == Caching.NONE
+                    ? 0
+                    : Recallable.bytes(lease.value().targets());
         }
         long arrival = 0;
         for (OrderedMap.Entry<Long, WaitingRequest> request : state.locks().waiting()) {
@@ -177,8 +184,37 @@ public final class Invariants {
                     .size();
             Require.that(found == here, here, "leases in", namespace, ", but", found, "are found");
         }
+        checkCaching();
         checkPools();
         LockTrees.check(locks, state.elements().namespaces());
+    }
+
+    /** Nobody waits for a lease that is not recalled, exactly those leases can be recalled, and no circle stays. */
+    private void checkCaching() {
+        List<LeaseId> cached = new ArrayList<>();
+        for (Lease lease : leases) {
+            if (lease.caching() != Caching.NONE) {
+                Require.that(lease.hasOwnOwner() && lease.ttlMillis() == 0, lease, "can't be cached");
+            }
+            if (lease.caching() == Caching.CACHED) {
+                cached.add(lease.id());
+                waiting.forEach(request -> Require.that(
+                        !conflict(lease, request.namespace(), request.targets(), request.owner()),
+                        request,
+                        "has not recalled",
+                        lease));
+            }
+        }
+        List<LeaseId> recallable = state.elements().namespaces().stream()
+                .flatMap(namespace -> state.locks().recallable().against(namespace, EVERYTHING, Owner.NOBODY).stream())
+                .sorted()
+                .toList();
+        Require.that(recallable.equals(cached), cached, "are cached, but", recallable, "can be recalled");
+        Require.that(state.locks().recallable().count() == cached.size(), cached, "are cached, but counted otherwise");
+        if (state.level() >= FeatureLevel.TWELFTH && !state.isRecovering()) {
+            List<Locks.Wait> circle = state.locks().deadlocks().next();
+            Require.that(circle.isEmpty(), "a deadlock stays:", circle);
+        }
     }
 
     /** Slots in use are those of the claims that are held, no more than the pool has, unless it was made smaller since. */
@@ -238,11 +274,15 @@ public final class Invariants {
     }
 
     private static boolean conflict(Lease a, Lease b) {
-        if (!a.namespace().equals(b.namespace()) || a.owner().equals(b.owner())) {
+        return conflict(a, b.namespace(), b.targets(), b.owner());
+    }
+
+    private static boolean conflict(Lease a, String namespace, List<Target> targets, Owner owner) {
+        if (!a.namespace().equals(namespace) || a.owner().equals(owner)) {
             return false;
         }
         for (Target target : a.targets()) {
-            if (b.targets().stream().anyMatch(target::conflictsWith)) {
+            if (targets.stream().anyMatch(target::conflictsWith)) {
                 return true;
             }
         }

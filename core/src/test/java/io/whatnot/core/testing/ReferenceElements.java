@@ -296,7 +296,8 @@ final class ReferenceElements {
             }
             owner = lease.owner();
         }
-        ReferenceRequest asked = new ReferenceRequest(id, namespace, targets, owner, 0, 0, 0, "");
+        ReferenceRequest asked = ReferenceRequest.ofChange(id, namespace, targets, owner);
+        model.caching.recallFor(asked);
         List<Blocker> holders = model.locks.holdersInTheWay(asked);
         return holders.isEmpty() ? null : refused(ErrorCode.LOCKED, new Detail.Blocked(0, holders));
     }

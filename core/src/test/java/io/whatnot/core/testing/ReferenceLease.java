@@ -1,5 +1,6 @@
 package io.whatnot.core.testing;
 
+import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Target;
@@ -16,7 +17,8 @@ record ReferenceLease(
         long ttlMillis,
         long deadlineMillis,
         long sinceMillis,
-        String label)
+        String label,
+        Caching caching)
         implements WaitGraph.Claim {
     boolean covers(String namespace, Target target) {
         return this.namespace.equals(namespace) && targets.stream().anyMatch(mine -> mine.covers(target));
@@ -24,6 +26,11 @@ record ReferenceLease(
 
     Result.Granted granted() {
         return new Result.Granted(
-                id, new Token(token), deadlineMillis, targets.get(0).pool());
+                id, new Token(token), deadlineMillis, targets.get(0).pool(), caching);
+    }
+
+    ReferenceLease with(ReferenceOwner owner, Caching caching) {
+        return new ReferenceLease(
+                id, namespace, targets, owner, token, ttlMillis, deadlineMillis, sinceMillis, label, caching);
     }
 }

@@ -4,6 +4,7 @@ import static io.whatnot.core.testing.ReferenceModel.refused;
 
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Blocker;
+import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.Change;
 import io.whatnot.core.model.ErrorCode;
@@ -96,6 +97,9 @@ final class ReferenceLocks {
         if (command instanceof LeaseCommand.Renew renew) {
             return renew(session, renew);
         }
+        if (command instanceof LeaseCommand.Adopt adopt) {
+            return model.caching.adopt(session, request, adopt);
+        }
         if (command instanceof LeaseCommand.Release release) {
             return release(session, release);
         }
@@ -131,7 +135,11 @@ final class ReferenceLocks {
                 acquire.ttlMillis(),
                 model.now,
                 model.now + acquire.waitMillis(),
-                acquire.label());
+                acquire.label(),
+                acquire.cached());
+        if (acquire.copyOf() != 0) {
+            return model.caching.copy(session, asked, acquire.copyOf());
+        }
         if (!graph().mustWait(asked)) {
             model.namespaces.createIfMissing(asked.namespace());
             Result granted = grant(asked);
@@ -139,6 +147,7 @@ final class ReferenceLocks {
             return granted;
         }
         if (acquire.waitMillis() == 0) {
+            model.caching.recallFor(asked);
             return refused(ErrorCode.LOCK_TIMEOUT, blocked(asked));
         }
         if (waiting.stream().anyMatch(other -> other.owner().equals(asked.owner()))) {
@@ -153,6 +162,7 @@ final class ReferenceLocks {
             return refused(ErrorCode.DEADLOCK);
         }
         waiting.add(asked);
+        model.caching.recallFor(asked);
         model.pruning.note(asked.namespace(), asked.targets());
         graph = null;
         Result queued = queued(asked);
@@ -202,10 +212,15 @@ final class ReferenceLocks {
                 ttlMillis,
                 model.now + ttlMillis,
                 lease.sinceMillis(),
-                lease.label());
-        leases.set(leases.indexOf(lease), renewed);
-        graph = null;
+                lease.label(),
+                lease.caching());
+        replace(lease, renewed);
         return renewed;
+    }
+
+    void replace(ReferenceLease before, ReferenceLease after) {
+        leases.set(leases.indexOf(before), after);
+        graph = null;
     }
 
     private Result release(ReferenceSession session, LeaseCommand.Release release) {
@@ -251,7 +266,7 @@ final class ReferenceLocks {
         return new Result.Done(new Revision(model.revision));
     }
 
-    private Result refuseNotHeld(ReferenceSession session, LeaseId id) {
+    Result refuseNotHeld(ReferenceSession session, LeaseId id) {
         if (waiting(id) != null) {
             return refused(ErrorCode.INVALID_ARGUMENT);
         }
@@ -263,16 +278,23 @@ final class ReferenceLocks {
     // ---- what happens to leases and waiting requests
 
     private Result grant(ReferenceRequest request) {
+        return model.caching.isCached(request)
+                ? grant(request, ReferenceCaching.ownerOf(request.id()), model.revision(), Caching.CACHED)
+                : grant(request, request.owner(), token(request), Caching.NONE);
+    }
+
+    Result grant(ReferenceRequest request, ReferenceOwner owner, long token, Caching caching) {
         ReferenceLease lease = new ReferenceLease(
                 request.id(),
                 request.namespace(),
                 request.targets(),
-                request.owner(),
-                token(request),
+                owner,
+                token,
                 request.ttlMillis(),
                 request.ttlMillis() == 0 ? 0 : model.now + request.ttlMillis(),
                 model.now,
-                request.label());
+                request.label(),
+                caching);
         leases.add(lease);
         graph = null;
         model.event(lease, Change.LOCKED, Cause.REQUEST);
@@ -433,7 +455,8 @@ final class ReferenceLocks {
                 lease.owner().label(),
                 lease.label(),
                 lease.sinceMillis(),
-                Math.max(0, ends - model.now));
+                Math.max(0, ends - model.now),
+                lease.caching());
     }
 
     Blocker blocker(ReferenceRequest request, Target target) {

@@ -47,6 +47,7 @@ public final class ReferenceModel {
     final ReferenceElements elements = new ReferenceElements(this);
     final ReferenceTransactions transactions = new ReferenceTransactions(this);
     final ReferenceLocks locks = new ReferenceLocks(this);
+    final ReferenceCaching caching = new ReferenceCaching(this);
     final ReferencePools pools = new ReferencePools(this);
     final ReferencePruning pruning = new ReferencePruning(this);
     final ReferenceRecovery recovery = new ReferenceRecovery(this);
@@ -264,6 +265,9 @@ public final class ReferenceModel {
         if (command instanceof LeaseCommand.Acquire acquire && acquire.isClaim() && level() < 4) {
             return refuseAbove();
         }
+        if (ReferenceCaching.isAboutCaching(command) && level() < 12) {
+            return refuseAbove();
+        }
         if (command instanceof PoolCommand pool) {
             return pools.execute(request, pool);
         }
@@ -282,7 +286,7 @@ public final class ReferenceModel {
             return namespaces.create(create);
         }
         if (command instanceof NamespaceCommand.Drop drop) {
-            return namespaces.drop(session, drop);
+            return namespaces.drop(session, request, drop);
         }
         if (command instanceof ElementCommand element) {
             return elements.execute(session, request, element);

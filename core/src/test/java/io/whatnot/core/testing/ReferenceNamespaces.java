@@ -8,12 +8,15 @@ import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.NamespaceCommand;
+import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Detail;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.Target;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +82,7 @@ final class ReferenceNamespaces {
         return new Result.Done(new Revision(model.revision));
     }
 
-    Result drop(ReferenceSession session, NamespaceCommand.Drop drop) {
+    Result drop(ReferenceSession session, Request request, NamespaceCommand.Drop drop) {
         if (model.recovery.isUnderWay()) {
             return model.recovery.refusal();
         }
@@ -89,12 +92,15 @@ final class ReferenceNamespaces {
         }
         for (ReferenceLease lease : model.locks.leasesIn(namespace)) {
             if (lease.id().session() != session.id) {
+                model.caching.recallFor(ReferenceRequest.ofChange(
+                        lease.id(), namespace, List.of(Target.prefix("/")), ReferenceOwner.of(request)));
+                ReferenceLease shown = Objects.requireNonNull(model.locks.lease(lease.id()));
                 return refused(
                         ErrorCode.LOCKED,
                         new Detail.Blocked(
                                 0,
                                 List.of(model.locks.blocker(
-                                        lease, lease.targets().get(0)))));
+                                        shown, shown.targets().get(0)))));
             }
         }
         Refused refused = model.elements.refuseManyEvents(namespace, AbsolutePath.ROOT);

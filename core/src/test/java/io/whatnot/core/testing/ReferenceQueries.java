@@ -150,8 +150,7 @@ final class ReferenceQueries {
     private Result locks(Query.Locks query) {
         Target all = new Target(query.path(), query.scope(), Mode.EXCLUSIVE);
         ReferenceOwner nobody = new ReferenceOwner(0, "", 0);
-        ReferenceRequest asked =
-                new ReferenceRequest(new LeaseId(0, 0), query.namespace(), List.of(all), nobody, 0, 0, 0, "");
+        ReferenceRequest asked = ReferenceRequest.ofChange(new LeaseId(0, 0), query.namespace(), List.of(all), nobody);
         List<AbsolutePath> pools = model.pools.about(query.namespace(), query.path(), query.scope());
         int limit = query.limit();
         List<Blocker> held = new Obstacles(model.locks, asked, limit + 1).heldAndClaimed(model.pools, pools);

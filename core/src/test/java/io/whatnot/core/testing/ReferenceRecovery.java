@@ -4,6 +4,7 @@ import static io.whatnot.core.testing.ReferenceModel.refused;
 
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.AdminCommand;
+import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.Change;
 import io.whatnot.core.model.ClusterCommand;
@@ -300,14 +301,14 @@ final class ReferenceRecovery {
         if (lease == null || lease.token() != held.token().value()) {
             return new Result.ReclaimedLease(held.sequence(), false, 0);
         }
-        if (!isUnderWay()) {
-            return new Result.ReclaimedLease(held.sequence(), true, lease.deadlineMillis());
+        if (isUnderWay()) {
+            reclaimed.add(id);
+            lease = model.locks.renewed(lease, lease.ttlMillis());
         }
-        reclaimed.add(id);
-        return new Result.ReclaimedLease(
-                held.sequence(),
-                true,
-                model.locks.renewed(lease, lease.ttlMillis()).deadlineMillis());
+        if (model.level() >= 12) {
+            model.caching.handOver(lease, held.owner());
+        }
+        return new Result.ReclaimedLease(held.sequence(), true, lease.deadlineMillis());
     }
 
     private void regrant(ReferenceSession session, LeaseId id, SessionCommand.Held held) {
@@ -354,7 +355,8 @@ final class ReferenceRecovery {
                 asked.ttlMillis(),
                 asked.ttlMillis() == 0 ? 0 : model.now + asked.ttlMillis(),
                 model.now,
-                asked.label());
+                asked.label(),
+                Caching.NONE);
         model.locks.add(lease);
         noteLeaseTtl(asked.ttlMillis());
         model.event(lease, Change.LOCKED, Cause.REQUEST);

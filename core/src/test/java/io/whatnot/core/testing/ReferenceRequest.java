@@ -13,5 +13,11 @@ record ReferenceRequest(
         long ttlMillis,
         long sinceMillis,
         long deadlineMillis,
-        String label)
-        implements WaitGraph.Claim {}
+        String label,
+        boolean cached)
+        implements WaitGraph.Claim {
+    /** What a change counts as, for an instant. */
+    static ReferenceRequest ofChange(LeaseId id, String namespace, List<Target> targets, ReferenceOwner owner) {
+        return new ReferenceRequest(id, namespace, targets, owner, 0, 0, 0, "", false);
+    }
+}

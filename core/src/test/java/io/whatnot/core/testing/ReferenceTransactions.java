@@ -47,6 +47,7 @@ final class ReferenceTransactions {
         Map<ReferencePruning.Activity, Long> activities = new HashMap<>(model.pruning.activities);
         ReferenceModel.Progress progress = model.progress();
         List<Result> results = new ArrayList<>();
+        Refused first = null;
         for (Operation operation : succeeded ? transaction.then() : transaction.otherwise()) {
             Result result = operation instanceof Operation.Change change
                     ? model.elements.execute(session, request, change.command())
@@ -57,13 +58,17 @@ final class ReferenceTransactions {
                                     .map(element -> element.view(true)));
             results.add(result);
             Refused why = result instanceof Refused one ? one : refuseTooMuch(model.eventsSince(progress), results);
-            if (why != null) {
-                model.elements.all.clear();
-                model.elements.all.addAll(before);
-                model.pruning.activities = activities;
-                model.backTo(progress);
-                return why;
+            first = first != null ? first : why;
+            if (why != null && !ReferenceCaching.namesOnlyCached(why)) {
+                break; // otherwise the other operations recall their leases too
             }
+        }
+        if (first != null) {
+            model.elements.all.clear();
+            model.elements.all.addAll(before);
+            model.pruning.activities = activities;
+            model.backTo(progress);
+            return first;
         }
         return new Result.Transacted(new Revision(model.revision), succeeded, results);
     }

@@ -190,7 +190,8 @@ public final class StateComparison {
                 lease.ttlMillis(),
                 lease.deadlineMillis(),
                 lease.sinceMillis(),
-                lease.label());
+                lease.label(),
+                lease.caching());
     }
 
     private static ReferenceRequest words(WaitingRequest request) {
@@ -202,6 +203,7 @@ public final class StateComparison {
                 request.ttlMillis(),
                 request.sinceMillis(),
                 request.deadlineMillis(),
-                request.label());
+                request.label(),
+                request.cached());
     }
 }

@@ -112,6 +112,8 @@ public final class Workload {
 
     private final Map<Long, Secret> secretOf = new TreeMap<>();
     private boolean recovering;
+    /** Null if no client caches leases. */
+    private @Nullable CachingRequests caching;
 
     private final List<Client> clients = new ArrayList<>();
     private final List<Long> secrets = new ArrayList<>();
@@ -140,6 +142,13 @@ public final class Workload {
         this.jumps = oneIn(3);
     }
 
+    /** The work of a seed, by clients that also cache leases. */
+    public static Workload withCachedLeases(long seed) {
+        Workload workload = new Workload(seed);
+        workload.caching = new CachingRequests(workload.random.split(), workload.alphabet);
+        return workload;
+    }
+
     /** The limits to start with. */
     public Limits limits() {
         return limits;
@@ -165,7 +174,12 @@ public final class Workload {
         return new Entry(
                 Math.max(0, timeMillis - (oneIn(16) ? random.nextInt(1_000) : 0)),
                 requests,
-                oneIn(200) ? anyLevel() : amongPools || amongPolicies ? FeatureLevel.NEWEST : 0);
+                oneIn(200) ? anyLevel() : needsNewestLevel() ? FeatureLevel.NEWEST : 0);
+    }
+
+    /** Clients that cache leases sometimes begin in a cluster that refuses them. */
+    private boolean needsNewestLevel() {
+        return amongPools || amongPolicies || (caching != null && oneIn(10));
     }
 
     /** Takes in what came of an entry. */
@@ -286,7 +300,7 @@ public final class Workload {
         long shown = token == null || oneIn(8) ? 1 + random.nextLong(revision + 1) : token;
         return new SessionCommand.Held(
                 sequence,
-                client.ownerOf(sequence),
+                caching != null && oneIn(3) ? caching.owner(client, sequence) : client.ownerOf(sequence),
                 new LeaseCommand.Acquire(acquire.namespace(), targets, acquire.ttlMillis(), 0, acquire.label()),
                 new Token(shown));
     }
@@ -318,6 +332,9 @@ public final class Workload {
     }
 
     private Request request(Client client) {
+        if (caching != null && !client.hasEnough() && oneIn(3)) {
+            return caching.next(client);
+        }
         Kind kind = urn.get(random.nextInt(urn.size()));
         if (kind == Kind.HEARTBEAT) {
             return client.request(0, "", new SessionCommand.Heartbeat());
@@ -331,7 +348,8 @@ public final class Workload {
         if (sequence == 1 && (kind == Kind.CANCEL || kind == Kind.RELEASE)) {
             kind = Kind.REGISTER;
         }
-        return client.request(sequence, alphabet.owner(), command(client, kind, sequence));
+        String owner = caching == null ? alphabet.owner() : caching.owner(client, sequence);
+        return client.request(sequence, owner, command(client, kind, sequence));
     }
 
     private Request open() {

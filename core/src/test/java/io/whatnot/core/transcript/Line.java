@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * ann deletes /a                   also: recursively | if version 2 | if revision 7 | under ann.1
  * ann locks /a /b/** /c(shared)    also: for 500 | waiting 2000 | label "nightly"
  * ann tries /a                     as locks, without waiting
+ * ann caches /a                    as locks, and asks for a cached lease
+ * ann adopts ann.1
+ * ann copies ann.1 /a(shared)
  * ann creates-pool /p 3            also: below | purging | under ann.1
  * ann resizes-pool /p 2            also: under ann.1
  * ann removes-pool /p              also: under ann.1
@@ -184,6 +187,11 @@ final class Line {
             case "locks" ->
                 new LeaseCommand.Acquire(NAMESPACE, targets(), number("for", 0), number("waiting", WAIT), label());
             case "tries" -> new LeaseCommand.Acquire(NAMESPACE, targets(), number("for", 0), 0, label());
+            case "caches" ->
+                new LeaseCommand.Acquire(NAMESPACE, targets(), 0, number("waiting", WAIT), label(), true, 0);
+            case "adopts" -> new LeaseCommand.Adopt(sequence(words.get(2)));
+            case "copies" ->
+                new LeaseCommand.Acquire(NAMESPACE, targets(), 0, 0, label(), false, sequence(words.get(2)));
             case "creates-pool" ->
                 new PoolCommand.Create(
                         NAMESPACE,

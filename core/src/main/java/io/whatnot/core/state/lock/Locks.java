@@ -170,11 +170,8 @@ public final class Locks {
         return bytes;
     }
 
-    /** A cached lease is in two trees. */
     private static long bytes(Lease lease) {
-        long again = lease.caching() == Caching.NONE
-                ? 0
-                : TARGET_BYTES * lease.targets().size();
+        long again = lease.caching() == Caching.NONE ? 0 : Recallable.bytes(lease.targets());
         return bytes(lease.targets(), lease.owner(), lease.label()) + again;
     }
 

@@ -12,6 +12,9 @@ import io.whatnot.core.model.Request;
  * @param sequence the sequence of that single request; 0 for an owner with a label
  */
 public record Owner(long session, String label, long sequence) implements Comparable<Owner> {
+    /** An owner that holds nothing, so that every lease is another's. */
+    public static final Owner NOBODY = new Owner(0, "", 0);
+
     /** The owner that a request is for. */
     public static Owner of(Request request) {
         return request.owner().isEmpty()

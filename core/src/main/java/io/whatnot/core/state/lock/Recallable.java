@@ -14,8 +14,11 @@ import java.util.TreeSet;
  * an ordinary lease, or a lease twice, however many there are.
  */
 public final class Recallable {
+    private static final long TARGET_BYTES = 500;
+
     private final Edit edit;
     private OrderedMap<String, LockNode> trees;
+    private int count;
 
     Recallable(Edit edit) {
         this.edit = edit;
@@ -25,6 +28,17 @@ public final class Recallable {
     Recallable(Recallable from, Edit edit) {
         this.edit = edit;
         this.trees = from.trees;
+        this.count = from.count;
+    }
+
+    /** How many there are. */
+    public int count() {
+        return count;
+    }
+
+    /** About how much more memory a lease takes if it is cached. */
+    public static long bytes(List<Target> targets) {
+        return TARGET_BYTES * targets.size();
     }
 
     /** The leases of other owners that conflict with one of the targets, by id. */
@@ -48,6 +62,7 @@ public final class Recallable {
     /** Adds or removes a lease. Ignores it unless it is cached and not recalled. */
     void note(Lease lease, boolean ends) {
         if (lease.caching() == Caching.CACHED) {
+            count += ends ? -1 : 1;
             for (Target target : lease.targets()) {
                 LockNode.Step step = new LockNode.Step.Hold(target, lease.id(), lease.owner(), ends);
                 trees = trees.update(edit, lease.namespace(), root -> LockNode.apply(edit, root, step));

@@ -19,8 +19,11 @@ import io.whatnot.core.model.KeyOperation.Delete;
 import io.whatnot.core.model.KeyRange;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Target;
+import io.whatnot.core.state.Applied;
 import io.whatnot.core.state.Client;
 import io.whatnot.core.state.Machine;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +63,23 @@ class KeyLocksTest {
         ok(client.write(when(exists, putting("/shop/a", "2"), putting("shop/a", "1"))));
 
         assertThat(client.keys()).containsExactly("shop/a=1");
+    }
+
+    @Test
+    void oneRefusalRecallsTheCachedLeasesOfAllKeysThatWouldChange() {
+        ok(client.put("/shop/a", "1"));
+        ok(client.put("/shop/b", "1"));
+        Client reader = machine.open("reader");
+        List<LeaseId> inTheWay = Stream.of("/shop/a", "/shop/b", "/new")
+                .map(path ->
+                        granted(reader.cache(Target.element(path).shared())).id())
+                .toList();
+        granted(reader.cache(Target.element("/shop/missing").shared()));
+
+        refused(ErrorCode.LOCKED, client.write(all(new Delete(prefix("/shop"), false), putting("/new", "1"))));
+
+        assertThat(machine.last().pushes()).extracting(Applied.Push::id).isEqualTo(inTheWay);
+        assertThat(client.keys()).containsExactly("/shop/a=1", "/shop/b=1");
     }
 
     @Test

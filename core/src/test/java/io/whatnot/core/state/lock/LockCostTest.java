@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.Target;
 import io.whatnot.core.state.Answers;
 import io.whatnot.core.state.Client;
 import io.whatnot.core.state.Machine;
@@ -19,6 +22,7 @@ import org.junit.jupiter.api.Test;
 class LockCostTest {
     private static final int MANY = 9_000;
     private static final int ROUNDS = 20;
+    private static final Target READ = element("/read/a").shared();
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     /** The least that it allocates, of a few times. */
@@ -74,6 +78,38 @@ class LockCostTest {
         long few = bytes(dropInVain(10));
         long many = bytes(dropInVain(MANY));
         assertThat(many).isLessThan(4 * few);
+    }
+
+    @Test
+    void theCostOfACachedLeaseDoesNotGrowWithTheOtherReaders() {
+        assertThat(bytes(cacheCopyAndAdopt(reading(MANY / 3)))).isLessThan(4 * bytes(cacheCopyAndAdopt(reading(10))));
+    }
+
+    private static Runnable cacheCopyAndAdopt(Client client) {
+        return () -> {
+            LeaseId lease = Answers.granted(client.cache(READ)).id();
+            LeaseId copy = Answers.granted(client.as("other").copy(lease, READ)).id();
+            Answers.done(client.adopt(lease));
+            Answers.done(client.release(copy));
+            Answers.done(client.release(lease));
+        };
+    }
+
+    @Test
+    void aRepeatedWriteDoesNotLookAtAllLeasesThatItHasRecalled() {
+        assertThat(bytes(writeInVain(reading(MANY / 3)))).isLessThan(4 * bytes(writeInVain(reading(10))));
+    }
+
+    private static Runnable writeInVain(Client client) {
+        return () -> Answers.refused(ErrorCode.LOCKED, client.deleteAll("/read"));
+    }
+
+    private static Client reading(int readers) {
+        Client ann = new Machine().found(FeatureLevel.TWELFTH).open("ann");
+        for (int i = 0; i < readers; i++) {
+            Answers.granted(ann.cache(READ));
+        }
+        return ann;
     }
 
     /** A drop that is refused, for somebody holds a lock there, while a session holds so many elsewhere. */
