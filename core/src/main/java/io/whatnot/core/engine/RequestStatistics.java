@@ -1,5 +1,6 @@
 package io.whatnot.core.engine;
 
+import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
@@ -35,6 +36,7 @@ public final class RequestStatistics {
     private final DurationHistogram commits = new DurationHistogram(125, 1, 16);
     private final DurationHistogram waits = new DurationHistogram(1_000, 2, 12);
     private final DurationHistogram holds = new DurationHistogram(1_000, 2, 12);
+    private final LongAdder recalls = new LongAdder();
 
     /** Records an entry that this node proposed and, {@code nanos} later, applied. */
     void applied(List<Request> requests, Applied applied, long nanos) {
@@ -43,6 +45,11 @@ public final class RequestStatistics {
             count(requests.get(i).command(), results.get(i));
             if (results.get(i) instanceof Result.Granted) {
                 waits.add(0);
+            }
+        }
+        for (Applied.Push push : applied.pushes()) {
+            if (push.result() instanceof Result.Granted granted && granted.caching() == Caching.RECALLED) {
+                recalls.increment();
             }
         }
         applied.waitMillis().forEach(millis -> waits.add(millis * 1_000));
@@ -71,6 +78,11 @@ public final class RequestStatistics {
         outcomes.forEach((command, counts) -> counts.forEach((outcome, count) ->
                 all.add(new Outcome(Command.nameOf(command), outcome.toLowerCase(Locale.ROOT), count.sum()))));
         return all;
+    }
+
+    /** How many cached leases were recalled from their holders. */
+    public long recalls() {
+        return recalls.sum();
     }
 
     /** How long entries took, from when this node made them until it had applied them. */

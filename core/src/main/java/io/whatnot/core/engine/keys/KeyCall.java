@@ -2,6 +2,7 @@ package io.whatnot.core.engine.keys;
 
 import io.whatnot.core.engine.Answer;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.time.Scheduler;
@@ -28,6 +29,8 @@ abstract class KeyCall extends CallDeadlines.Call implements Answer.Sink {
     private long againMillis = AGAIN_MILLIS_MIN;
     /** Why the call waits for its next attempt; null while an attempt is under way. */
     private @Nullable Refused waitsBecause;
+    /** Null until cached leases block an attempt. */
+    private @Nullable RecallPauses recalls;
 
     KeyCall(Shared shared, KeyCaller caller, Consumer<Result> answer) {
         this.shared = shared;
@@ -95,19 +98,36 @@ abstract class KeyCall extends CallDeadlines.Call implements Answer.Sink {
             } else {
                 sendLater(shared.keeper.whyMissing());
             }
-        } else {
+        } else if (!LeaseCommand.mayPassAfterRecall(refused) || !sendAfterRecall(refused)) {
             end(refused);
         }
     }
 
+    /** Returns false if the holders have had their time. */
+    private synchronized boolean sendAfterRecall(Refused why) {
+        long nowNanos = shared.scheduler.nanoTime();
+        if (recalls == null) {
+            recalls = new RecallPauses(nowNanos);
+        }
+        if (recalls.isOver(nowNanos)) {
+            return false;
+        }
+        sendAfter(recalls.millisAfter(why), why);
+        return true;
+    }
+
     private synchronized void sendLater(Refused why) {
+        sendAfter(againMillis, why);
+        againMillis = Math.min(2 * againMillis, AGAIN_MILLIS_MAX);
+    }
+
+    private synchronized void sendAfter(long millis, Refused why) {
         waitsBecause = why;
-        shared.scheduler.schedule(againMillis, () -> {
+        shared.scheduler.schedule(millis, () -> {
             if (mayTryAgain()) {
                 send();
             }
         });
-        againMillis = Math.min(2 * againMillis, AGAIN_MILLIS_MAX);
     }
 
     /** Shares a lock with {@link #timedOut}: a write must not be sent after its client was told that it had no effect. */

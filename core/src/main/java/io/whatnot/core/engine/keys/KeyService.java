@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A call is answered once, on any thread, also the apply thread. The answer is a {@link Result.Keyed} or a refusal.
  * Only TIMEOUT leaves open whether a write has taken effect. A write is sent again only if it is certain that it had no
- * effect, so an election is usually a delay and not an error.
+ * effect, so an election or an idle cached lease is usually a delay and not an error.
  */
 public final class KeyService {
     /** The message of UNAVAILABLE while this node knows no leader. */

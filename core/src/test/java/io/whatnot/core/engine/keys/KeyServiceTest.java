@@ -9,6 +9,7 @@ import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.engine.ScriptedLog;
 import io.whatnot.core.engine.VirtualScheduler;
 import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
@@ -18,10 +19,12 @@ import io.whatnot.core.model.KeyOperation;
 import io.whatnot.core.model.KeyQuery;
 import io.whatnot.core.model.KeyRange;
 import io.whatnot.core.model.KeyResult;
+import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.model.SessionCommand;
+import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.protocol.EntryCodec;
 import io.whatnot.core.protocol.RequestCodec;
@@ -103,6 +106,59 @@ final class KeyServiceTest {
         clock.pass(KeyService.CALL_MILLIS_MAX - 500);
 
         assertThat(answers).singleElement().isInstanceOf(Result.Keyed.class);
+    }
+
+    @Test
+    void aWriteThatMeetsACachedLeaseSucceedsWhenItsHolderHasReleasedIt() {
+        long session = cache("/a");
+        keys.write(PATIENT, put("/a"), answers::add);
+        pass(100);
+        assertThat(answers).isEmpty();
+
+        send(session, 2, new LeaseCommand.Release(1));
+        pass(100);
+
+        assertThat(answers).singleElement().isInstanceOf(Result.Keyed.class);
+    }
+
+    @Test
+    void aWriteThatMeetsACachedLeaseFailsWhenItsHolderIsUsingIt() {
+        long session = cache("/a");
+        keys.write(PATIENT, put("/a"), answers::add);
+        pass(100);
+
+        send(session, 2, new LeaseCommand.Adopt(1));
+        pass(100);
+
+        assertThat(refusal().code()).isEqualTo(ErrorCode.LOCKED);
+    }
+
+    @Test
+    void aWriteThatMeetsACachedLeaseOfASilentHolderFailsBeforeItsCallTimesOut() {
+        cache("/a");
+        keys.write(PATIENT, put("/a"), answers::add);
+
+        pass(RecallPauses.MILLIS_MAX + 500);
+
+        assertThat(refusal().code()).isEqualTo(ErrorCode.LOCKED);
+        assertThat(refusal().message()).contains("reader", "recalled");
+        assertThat(engine.requests().recalls()).isEqualTo(1);
+    }
+
+    /** Returns the session whose first request has got the cached lease. */
+    private long cache(String path) {
+        long session =
+                ((Result.Opened) send(0, 0, new SessionCommand.Open(new Secret(1, 2), 10_000, "reader"))).session();
+        send(session, 1, new LeaseCommand.Acquire("etcd", List.of(Target.element(path)), 0, 0, "", true, 0));
+        return session;
+    }
+
+    private Result send(long session, long sequence, Command command) {
+        List<Result> results = new ArrayList<>();
+        Request request = new Request(session, sequence, sequence, List.of(), "", command);
+        engine.submit(request, Peer.HERE, answer -> results.add(answer.result()));
+        pass(100);
+        return results.get(0);
     }
 
     private void makeAllLong() {
