@@ -1,6 +1,7 @@
 package io.whatnot.client;
 
 import io.whatnot.core.model.Blocker;
+import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
 import java.util.ArrayList;
@@ -65,7 +66,8 @@ public record WaitForGraph(Revision revision, List<Edge> edges) {
                     .append(" [label=")
                     .append(quoted(edge.request.target()
                             + (edge.blocker.waiting() ? " behind " : " held as ")
-                            + edge.blocker.target()))
+                            + edge.blocker.target()
+                            + (edge.blocker.caching() == Caching.RECALLED ? ", recalled" : "")))
                     .append(edge.blocker.waiting() ? ", style=dashed];\n" : "];\n");
         }
         StringBuilder dot = new StringBuilder("digraph waits {\n  node [shape=box];\n");

@@ -109,7 +109,16 @@ final class LockListings {
 
     static void printBehind(Blocker blocker, PrintWriter out) {
         out.println("        behind " + blocker.id() + " of " + blocker.holder()
-                + (blocker.waiting() ? ", which waits for " : ", which holds ") + blocker.target());
+                + (blocker.waiting() ? ", which waits for " : ", which holds ") + blocker.target() + caching(blocker));
+    }
+
+    /** Empty for an ordinary lease or a waiting request. */
+    static String caching(Blocker blocker) {
+        return switch (blocker.caching()) {
+            case NONE -> "";
+            case CACHED -> ", cached";
+            case RECALLED -> ", recalled";
+        };
     }
 
     /**
@@ -128,9 +137,9 @@ final class LockListings {
                 blocker.label().isEmpty() ? "" : "  \"" + blocker.label() + "\"");
     }
 
-    /** How old it is, and how long it lasts unless its client says more. */
+    /** How old it is, how long it lasts unless its client says more, and whether it is cached. */
     static String times(Blocker blocker, long nowMillis) {
-        String left = ReadableDuration.ofMillis(blocker.remainingMillis()) + " left";
+        String left = ReadableDuration.ofMillis(blocker.remainingMillis()) + " left" + caching(blocker);
         return nowMillis == 0
                 ? left
                 : "for " + ReadableDuration.ofMillis(Math.max(0, nowMillis - blocker.sinceMillis())) + ", " + left;

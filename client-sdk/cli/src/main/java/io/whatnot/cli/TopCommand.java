@@ -86,7 +86,7 @@ final class TopCommand extends ConnectedCommand {
             control(CLEAR);
         }
         String row =
-                "%-8s %-" + width(most, Blocker::target, 40) + "s %-" + width(most, Blocker::holder, 24) + "s %s%n";
+                "%-8s %-" + width(most, TopCommand::target, 40) + "s %-" + width(most, Blocker::holder, 24) + "s %s%n";
         out.printf(
                 "%s  namespace %s: %d%s held, %d waiting%n%n",
                 LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS),
@@ -96,8 +96,12 @@ final class TopCommand extends ConnectedCommand {
                 locks.waiting().size());
         out.printf(row, "waiting", "lock", "holder", "label");
         for (Contended each : most) {
-            out.printf(row, each.waiting, each.lock.target(), each.lock.holder(), each.lock.label());
+            out.printf(row, each.waiting, target(each.lock), each.lock.holder(), each.lock.label());
         }
+    }
+
+    private static String target(Blocker lock) {
+        return lock.target() + LockListings.caching(lock);
     }
 
     /** A column is as wide as its longest text. Nothing is cut, because names often differ only at their ends. */

@@ -525,6 +525,19 @@ final class CommandsTest {
     }
 
     @Test
+    void theListingsMarkACachedLease() throws Exception {
+        LeaseContext use = whatnot.namespace("kept").lease("/a").cached().acquire();
+        use.close();
+
+        assertThat(run("leases", "-n", "kept").out).endsWith(" left, cached\n");
+        assertThat(run("leases", "-n", "kept", "--output=json").out).contains("\"caching\":\"CACHED\"");
+        assertThat(run("top", "-n", "kept", "--once").out).contains("/a, cached");
+        assertThat(run("session", String.valueOf(use.id().session())).out).contains(" left, cached");
+
+        whatnot.namespace("kept").lease("/a").owner("recaller").acquire().close();
+    }
+
+    @Test
     void whyNamesTheHolderOfAPrefixAboveAJobThatWaited() throws Exception {
         Namespace namespace = whatnot.namespace("default");
         assertThat(run("why", "/past").out).contains(" at /past in namespace default since ", "Times are in ");

@@ -59,7 +59,7 @@ final class JsonKeysTest {
 
     private static final String KEYS = """
             Actor: name session user role
-            Blocker: id waiting target holder owner label sinceMillis remainingMillis
+            Blocker: id waiting target holder owner label sinceMillis remainingMillis caching
             Blocking: id waiting target holder owner label since from blockedMillis ended
             Contended: lock waiting
             Copied: revision keys bytes leases expired sourceChange

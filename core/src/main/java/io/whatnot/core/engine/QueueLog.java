@@ -94,13 +94,15 @@ public final class QueueLog {
         if (request.command() instanceof LeaseCommand.Acquire acquire) {
             String who = id + ownerOf(request) + " asks for " + acquire.targets() + " in " + acquire.namespace()
                     + (acquire.label().isEmpty() ? "" : " \"" + acquire.label() + "\"");
-            return who + ": " + outcome(result);
+            String copy = acquire.copyOf() == 0 ? "" : ", a copy of " + new LeaseId(id.session(), acquire.copyOf());
+            return who + copy + ": " + outcome(result);
         }
         if (request.command() instanceof LeaseCommand.Release release) {
             return new LeaseId(id.session(), release.lease()) + " is released: " + outcome(result);
         }
         if (request.command() instanceof LeaseCommand.Adopt adopt) {
-            return new LeaseId(id.session(), adopt.lease()) + " is in use" + ownerOf(request) + ": " + outcome(result);
+            String by = request.owner().isEmpty() ? "" : " by owner \"" + request.owner() + "\"";
+            return new LeaseId(id.session(), adopt.lease()) + " is adopted" + by + ": " + outcome(result);
         }
         return request.command() instanceof LeaseCommand.Cancel cancel
                 ? new LeaseId(id.session(), cancel.request()) + " is cancelled: " + outcome(result)

@@ -9,6 +9,7 @@ import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.model.SessionCommand;
+import io.whatnot.core.model.Target;
 import io.whatnot.core.protocol.RequestCodec;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.NamespaceStateMachine;
@@ -41,6 +42,24 @@ class QueueLogTest {
 
     private static LeaseCommand acquire(String path, long ttlMillis, long waitMillis) {
         return new LeaseCommand.Acquire("n", List.of(element(path)), ttlMillis, waitMillis, "");
+    }
+
+    @Test
+    void aCachedLeaseIsToldWithItsRecallItsCopyAndItsAdoption() {
+        List<Target> read = List.of(element("/a").shared());
+        apply(open(1, "ann"), open(2, "bob"));
+        apply(ask(1, 1, new LeaseCommand.Acquire("n", read, 0, 0, "", true, 0)));
+        apply(ask(2, 1, acquire("/a", 0, 5_000)));
+        apply(ask(1, 2, new LeaseCommand.Acquire("n", read, 0, 0, "", false, 1)), ask(1, 3, new LeaseCommand.Adopt(1)));
+
+        executor.runAll();
+
+        assertThat(String.join("\n", lines))
+                .containsSubsequence(
+                        "granted with token 3, cached",
+                        "1.1 is told: recalled",
+                        "a copy of 1.1: granted with token 3",
+                        "1.1 is adopted by owner \"main\": done");
     }
 
     @Test

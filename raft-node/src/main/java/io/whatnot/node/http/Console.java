@@ -18,6 +18,7 @@ final class Console {
     private static final List<String> FILES = List.of(
             "api.js",
             "axis.js",
+            "caching.js",
             "chart.js",
             "cluster.js",
             "console.css",

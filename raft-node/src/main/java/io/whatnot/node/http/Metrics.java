@@ -195,8 +195,15 @@ final class Metrics implements AutoCloseable {
                 "whatnot_oldest_wait_seconds",
                 "Time for which the oldest waiting request has waited",
                 LockAges.oldestWaitMillis(locks, timeMillis) / 1e3));
+        all.add(gauge(
+                "whatnot_cached_leases",
+                "Cached leases that are not recalled",
+                locks.recallable().count()));
         all.add(requests());
         RequestStatistics requests = engine.requests();
+        all.add(counter("lease_recalls", "Cached leases that this node recalled as leader")
+                .dataPoint(point(Labels.EMPTY, requests.recalls()))
+                .build());
         all.add(histogram(
                 "whatnot_commit_seconds",
                 "Time from creating a log entry as leader to applying it",

@@ -125,6 +125,15 @@ final class ConsoleTest {
     }
 
     @Test
+    void aCachedLeaseIsMarked() throws Exception {
+        manager.namespace("kept").lease("/printer").cached().acquire().close();
+
+        open(0, "locks/kept");
+
+        browser.awaitText(".held .tag", "cached");
+    }
+
+    @Test
     void aPoolIsShownWithItsClaimsAndWhoWaitsForIt() throws Exception {
         Namespace namespace = manager.namespace("pools");
         namespace.pool("/printers").create(3);

@@ -190,6 +190,25 @@ final class HttpClusterTest {
     }
 
     @Test
+    void theApiAndTheMetricsShowCachedLeasesAndRecalls() throws Exception {
+        int leader = cluster.awaitLeader();
+        manager.namespace("kept").lease("/a").cached().acquire().close();
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(gauge(get(leader, "/metrics").body(), "whatnot_cached_leases"))
+                        .isEqualTo(1));
+        assertThat(get(leader, "/api/v1/listLocks?namespace=kept&path=/a").body())
+                .contains("\"caching\":\"CACHING_CACHED\"");
+
+        try (NamespaceManager other = cluster.connect("other")) {
+            other.namespace("kept").put("/a", Value.of("1"));
+        }
+
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(get(leader, "/metrics").body())
+                        .contains("whatnot_cached_leases 0.0\n", "whatnot_lease_recalls_total 1.0\n"));
+    }
+
+    @Test
     void metricsShowTheAgesOfTheOldestLockAndWaitUntilTheyEnd() throws Exception {
         int leader = cluster.awaitLeader();
         Namespace namespace = manager.namespace("aged");

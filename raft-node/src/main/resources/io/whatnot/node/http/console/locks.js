@@ -1,5 +1,6 @@
 import { html, useState } from './ui.js';
 import { count, duration, link, read, send } from './api.js';
+import { Caching } from './caching.js';
 import { Graph } from './graph.js';
 import { Problem, usePoll } from './poll.js';
 import { arranged, clientName, filtered, groupBy, id, numbered, who } from './queues.js';
@@ -64,6 +65,7 @@ const Held = ({ lock, queues = [], namespace, time, confirm, ...rest }) => html`
     <span>${who(lock)}</span>
     <span class="quiet" title=${lock.remaining ? `ends in ${duration(Number(lock.remaining))} unless the client extends it` : ''}>for ${age(lock, time)}</span>
     ${lock.target.slots && html`<span class="tag">${slots(lock.target.slots)}</span>`}
+    <${Caching} lock=${lock} />
     ${lock.label && html`<span class="tag">${lock.label}</span>`}
     <button class="quiet" onClick=${() => revoke(lock, confirm)}>End</button></header>
   <${Queues} queues=${queues} time=${time} confirm=${confirm} ...${rest} />

@@ -11,6 +11,7 @@
  * @property {string} [owner]
  * @property {string} [label]
  * @property {string} [since]
+ * @property {'CACHING_CACHED' | 'CACHING_RECALLED'} [caching]
  *
  * @typedef {{ request: Lock, blockers?: Lock[], place: number }} Waiting `place` counts the requests for the same path or pool, from 1
  * @typedef {{ path: string, waiting: Waiting[] }} Queue
@@ -32,8 +33,8 @@ export const id = ({ session, sequence }) => `${session}.${sequence}`;
 /** @param {Pick<Lock, 'holder' | 'session'>} lock */
 export const clientName = ({ holder, session }) => holder?.name || `session ${session}`;
 
-/** @param {Pick<Lock, 'holder' | 'session' | 'owner'>} lock */
-export const who = (lock) => `${clientName(lock)}${lock.owner ? `, ${lock.owner}` : ''}`;
+/** @param {Pick<Lock, 'holder' | 'session' | 'owner' | 'caching'>} lock the owner of a cached lease only repeats its id */
+export const who = (lock) => `${clientName(lock)}${lock.owner && !lock.caching ? `, ${lock.owner}` : ''}`;
 
 /** @param {Lock} lock */
 const ownerOf = ({ session, owner = '' }) => `${session} ${owner}`;

@@ -1,5 +1,6 @@
 import { html, useEffect, useState } from './ui.js';
 import { count, duration, link, read, send } from './api.js';
+import { Caching } from './caching.js';
 import { Problem } from './poll.js';
 
 const PAGES = 5; // of a thousand sessions
@@ -66,7 +67,7 @@ export const Session = ({ session, confirm }) => {
       <dt>Without a heartbeat</dt><dd>ends in ${duration(Number(trace.remaining ?? 0))}</dd>
     </dl>
     <ul class="plain">${(trace.requests ?? []).map(({ namespace, targets = [], request, position }) => html`
-      <li key=${request.sequence}>${request.waiting ? `waits at position ${position} for` : 'holds'} ${targets.map((target) => target.path).join(', ')} in ${namespace}</li>`)}</ul>
+      <li key=${request.sequence}>${request.waiting ? `waits at position ${position} for` : 'holds'} ${targets.map((target) => target.path).join(', ')} in ${namespace} <${Caching} lock=${request} /></li>`)}</ul>
     ${trace.more && html`<p class="quiet">and more: <code>whatnot session ${session}</code></p>`}
     <button class="danger" onClick=${end}>End the session</button>`;
 };
