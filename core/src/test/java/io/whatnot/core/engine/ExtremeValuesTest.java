@@ -62,6 +62,7 @@ final class ExtremeValuesTest {
             "session: ID sequence: 9 owner: 'o' acquire { namespace: 'n' targets { path: '/pool' mode: MODE_SHARED"
                     + " slots: 1 } }",
             "session: ID sequence: 9 renew { lease: 2 ttl: 10000 }",
+            "session: ID sequence: 9 adopt { lease: 2 }",
             "session: ID sequence: 9 release { lease: 2 }",
             "session: ID sequence: 9 cancel { request: 2 }",
             "session: ID sequence: 9 create_pool { namespace: 'n' path: '/p' size: 3 lease: 2 }",
