@@ -277,6 +277,11 @@
 
   <profiles>
     <profile>
+      <!-- For scripts/compare. No other build needs the libraries of Whatnot's peers. -->
+      <id>compare</id>
+      <modules><module>client-sdk/compare</module></modules>
+    </profile>
+    <profile>
       <!-- Random and exhaustive tests at their full size; see TestSize. -->
       <id>full-size</id>
       <activation><property><name>tests.full</name></property></activation>

@@ -106,12 +106,12 @@ ensure_fault_tests_built() {
     alone build fault-tests-built -pl raft-node -am test-compile
 }
 
-# prepare_measurement NAME [PARENT]: builds the load generators, and creates the folder $work in PARENT (target). The cluster in it, the generator and the folder end with the script.
+# prepare_measurement NAME: builds the load generators, and creates the folder $work in target. The cluster in it, the generator and the folder end with the script.
 prepare_measurement() {
   ensure_built
   is_built generators-built core raft-node client-sdk ||
     alone build generators-built -pl client-sdk/cli -am test-compile
-  work=$(mktemp -d "${2:-$root/target}/$1-XXXXXX")
+  work=$(mktemp -d "$root/target/$1-XXXXXX")
   cluster_dir=$work/whatnot
   export WHATNOT_CLUSTER_DIR=$cluster_dir
   generator=

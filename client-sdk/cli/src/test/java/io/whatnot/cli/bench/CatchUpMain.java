@@ -41,7 +41,7 @@ public final class CatchUpMain {
     /** The pause before each round. The other waiting times are multiples of this. */
     private final long settleMillis;
 
-    private final ComparedSystem system;
+    private final CatchUpLoad load;
     private final NamespaceManager client;
     private final NodeStatus leader;
     private final String follower;
@@ -52,7 +52,7 @@ public final class CatchUpMain {
         elements = Integer.parseInt(args[3]);
         settleMillis = Long.parseLong(args[4]);
         rounds = Integer.parseInt(args[5]);
-        system = new ComparedWhatnot(args[2]);
+        load = new CatchUpLoad(args[2]);
         client = NamespaceManager.connect(args[2]);
         List<NodeStatus> nodes = client.nodes();
         leader = nodes.stream().filter(CatchUpMain::leads).findAny().orElseThrow();
@@ -80,10 +80,10 @@ public final class CatchUpMain {
     }
 
     private void run() throws Exception {
-        ClosedLoop puts = new ClosedLoop(ComparedWorkloads.puts(system), 256);
+        ClosedLoop puts = new ClosedLoop(load.puts(), 256);
         await("the elements", () -> Arrays.stream(puts.done()).sum() >= elements || puts.failures() > 0);
         stop(puts);
-        ClosedLoop locks = new ClosedLoop(ComparedWorkloads.locks(system), WORKERS);
+        ClosedLoop locks = new ClosedLoop(load.locks(), WORKERS);
         System.out.println("| the follower was | seconds to catch up | p99 before, ms | p99 meanwhile, ms | ratio |"
                 + "\n|---|---|---|---|---|");
         TimeUnit.MILLISECONDS.sleep(5 * settleMillis);

@@ -1,0 +1,129 @@
+package io.whatnot.compare;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.whatnot.compare.clients.Clients;
+import io.whatnot.compare.clients.Connections;
+import io.whatnot.compare.clients.EtcdClients;
+import io.whatnot.compare.clients.HazelcastClients;
+import io.whatnot.compare.clients.RedisClients;
+import io.whatnot.compare.clients.RedissonClients;
+import io.whatnot.compare.clients.WhatnotClients;
+import io.whatnot.compare.clients.ZooKeeperClients;
+import io.whatnot.compare.load.CacheLoads;
+import io.whatnot.compare.load.ElementLoads;
+import io.whatnot.compare.load.Load;
+import io.whatnot.compare.load.LockLoads;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** The JVM with the clients of one system. It reads {@link Request}s as lines, and answers each with a number or with the failure. */
+public final class ClientMain {
+    /** Each is followed by a row and a number of milliseconds. */
+    enum Request {
+        PREPARE,
+        WARM_UP,
+        TURN,
+        /** Closes the clients of all prepared rows. */
+        FINISH
+    }
+
+    private final Contender contender;
+    private final List<String> addresses;
+    private final Map<Row, Load> loads = new EnumMap<>(Row.class);
+    private Connections connections = new Connections();
+    private int folders;
+
+    private ClientMain(Contender contender, List<String> addresses) {
+        this.contender = contender;
+        this.addresses = addresses;
+    }
+
+    /** The arguments are the system and the addresses of its servers. */
+    public static void main(String[] args) throws IOException {
+        PrintStream answers = System.out;
+        System.setOut(System.err); // no library may write between the answers
+        ClientMain client =
+                new ClientMain(Contender.valueOf(args[0]), List.of(args).subList(1, args.length));
+        BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+        for (String line = requests.readLine(); line != null; line = requests.readLine()) {
+            String[] words = line.split(" ", -1);
+            try {
+                answers.println(client.execute(
+                        Request.valueOf(words[0]), Row.valueOf(words[1]), Duration.ofMillis(Long.parseLong(words[2]))));
+            } catch (Exception | LinkageError e) {
+                e.printStackTrace();
+                answers.println(e.toString().replaceAll("\\s+", " "));
+            }
+        }
+        System.exit(0);
+    }
+
+    private double execute(Request request, Row row, Duration length) throws Exception {
+        return switch (request) {
+            case PREPARE -> {
+                loads.put(row, prepare(row, "/load" + ++folders));
+                yield 0;
+            }
+            case WARM_UP -> Objects.requireNonNull(loads.get(row)).warmUp(length);
+            case TURN -> Objects.requireNonNull(loads.get(row)).turn(length);
+            case FINISH -> {
+                loads.clear();
+                connections.close();
+                connections = new Connections();
+                yield 0;
+            }
+        };
+    }
+
+    private Load prepare(Row row, String folder) throws Exception {
+        int workers = row.workers;
+        return switch (row) {
+            case LOCKS_1, LOCKS_16, LOCKS_64, LOCKS_256, WARM_UP ->
+                LockLoads.separate(connect(Math.min(workers, Clients.NODES), folder)::mutex, folder, workers);
+            case CACHED_1 -> LockLoads.separate(whatnot(1)::cachedMutex, folder, workers);
+            case OWN_PATHS -> LockLoads.ownPaths(connect(LockLoads.OWN_PATHS_CLIENTS, folder)::mutex, folder, workers);
+            case OWN_PATHS_CACHED ->
+                LockLoads.ownPaths(whatnot(LockLoads.OWN_PATHS_CLIENTS)::cachedMutex, folder, workers);
+            case TURNS -> LockLoads.turns(whatnot(2)::blockingMutex, folder);
+            case TURNS_CACHED -> LockLoads.turns(whatnot(2)::cachedMutex, folder);
+            case HAND_OVERS, NEW_HAND_OVERS ->
+                LockLoads.handOvers(connect(Clients.NODES, folder)::contendedMutex, folder, workers);
+            case PUTS_1, PUTS_64, PUTS_256 -> ElementLoads.puts(connect(Clients.NODES, folder), folder, workers);
+            case READS -> ElementLoads.reads(connect(Clients.NODES, folder), folder, workers);
+            case EVENT -> ElementLoads.eventLatency(connect(Clients.NODES, folder), folder);
+            case DELIVERIES -> ElementLoads.deliveries(connect(Clients.NODES, folder), folder, workers, 1_000);
+            case CACHE_HITS ->
+                contender == Contender.CAFFEINE
+                        ? CacheLoads.caffeineHits()
+                        : CacheLoads.coherentHits(whatnot(1), folder);
+            case UPDATE -> CacheLoads.updates(whatnot(CacheLoads.READERS + 1), folder);
+            case LOCK_TIME -> LockLoads.latency(whatnot(1)::blockingMutex, folder);
+        };
+    }
+
+    private Clients connect(int count, String folder) throws Exception {
+        Clients clients = switch (contender) {
+            case WHATNOT -> whatnot(count);
+            case ETCD -> new EtcdClients(addresses, count, connections);
+            case ZOOKEEPER -> new ZooKeeperClients(addresses, count, connections);
+            case HAZELCAST -> new HazelcastClients(addresses, count, connections);
+            case REDIS -> new RedisClients(addresses, count, connections);
+            case REDISSON -> new RedissonClients(addresses, count, connections);
+            case CAFFEINE -> throw new IllegalStateException("Caffeine has no servers.");
+        };
+        clients.createFolder(folder);
+        return clients;
+    }
+
+    private WhatnotClients whatnot(int count) {
+        return new WhatnotClients(addresses, count, connections);
+    }
+}

@@ -1,0 +1,65 @@
+package io.whatnot.compare;
+
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Starts the processes of the comparison. They end with this JVM, also if a signal ends it. */
+final class Processes {
+    private boolean ending;
+
+    Processes() {
+        Runtime.getRuntime().addShutdownHook(new Thread(this::endAll));
+    }
+
+    /** The same options for all clients, and for the peers' servers. */
+    static ProcessBuilder java(String heap, String mainClass, List<String> arguments) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of(System.getProperty("compare.flags", "-server").split(" ")));
+        command.add("-Xmx" + heap);
+        // On two cores Java has no common pool, and starts a thread for each callback. That makes Hazelcast many times
+        // slower.
+        if (Runtime.getRuntime().availableProcessors() <= 2) {
+            command.add("-Djava.util.concurrent.ForkJoinPool.common.parallelism=2");
+        }
+        // Hazelcast asks for this access, for its best speed.
+        command.add("--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED");
+        for (String name : List.of(
+                "java.base/java.lang",
+                "java.base/sun.nio.ch",
+                "java.management/sun.management",
+                "jdk.management/com.sun.management.internal")) {
+            command.add("--add-opens=" + name + "=ALL-UNNAMED");
+        }
+        command.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
+        command.addAll(arguments);
+        return new ProcessBuilder(command);
+    }
+
+    /** Starts a process whose whole output goes to a file. */
+    Process start(ProcessBuilder builder, Path log) throws IOException {
+        return start(builder.redirectErrorStream(true).redirectOutput(Redirect.appendTo(log.toFile())));
+    }
+
+    synchronized Process start(ProcessBuilder builder) throws IOException {
+        if (ending) {
+            throw new IOException("The comparison is ending.");
+        }
+        return builder.start();
+    }
+
+    synchronized boolean isEnding() {
+        return ending;
+    }
+
+    private synchronized void endAll() {
+        ending = true;
+        List<ProcessHandle> children = ProcessHandle.current().children().toList();
+        ProcessHandle.current().descendants().toList().forEach(ProcessHandle::destroyForcibly);
+        children.forEach(child -> child.onExit().join());
+    }
+}

@@ -1,0 +1,53 @@
+package io.whatnot.compare;
+
+import static io.whatnot.compare.Contender.CAFFEINE;
+import static io.whatnot.compare.Contender.ETCD;
+import static io.whatnot.compare.Contender.HAZELCAST;
+import static io.whatnot.compare.Contender.REDIS;
+import static io.whatnot.compare.Contender.REDISSON;
+import static io.whatnot.compare.Contender.WHATNOT;
+import static io.whatnot.compare.Contender.ZOOKEEPER;
+
+import java.util.List;
+
+/** The rows of the table, in its order, with the systems that have such a thing. {@link ClientMain} has the load of each. */
+enum Row {
+    LOCKS_1("lock and release, per second", 1),
+    LOCKS_16("lock and release, per second", 16),
+    LOCKS_64("lock and release, per second", 64),
+    LOCKS_256("lock and release, per second", 256),
+    CACHED_1("cached lock and release, per second", 1, WHATNOT),
+    OWN_PATHS("locks per second on 10,000 paths, 95 % on the own paths of 4 clients", 64),
+    OWN_PATHS_CACHED("the same, cached", 64, WHATNOT),
+    TURNS("locks per second of two clients in strict turns", 1, WHATNOT),
+    TURNS_CACHED("the same, cached", 1, WHATNOT),
+    HAND_OVERS("hand-overs of one lock per second", 64),
+    NEW_HAND_OVERS("hand-overs per second, 20 s after the start", 64),
+    WARM_UP("seconds until a new cluster has 80 % of its rate of locks (lower is better)", 64),
+    PUTS_1("new elements of 128 bytes per second", 1, WHATNOT, ETCD, ZOOKEEPER, REDIS),
+    PUTS_64("new elements of 128 bytes per second", 64, WHATNOT, ETCD, ZOOKEEPER, REDIS),
+    PUTS_256("new elements of 128 bytes per second", 256, WHATNOT, ETCD, ZOOKEEPER, REDIS),
+    READS("linearizable reads per second", 256, WHATNOT, ETCD, ZOOKEEPER, HAZELCAST, REDIS),
+    EVENT("µs until a watcher on a follower has an event, p50 (lower is better)", 1, WHATNOT, ETCD, ZOOKEEPER),
+    DELIVERIES("deliveries to 1,000 watchers per second", 16, WHATNOT, ETCD, ZOOKEEPER),
+    CACHE_HITS("hits per second in a cache with a million entries", 1, WHATNOT, CAFFEINE),
+    UPDATE("µs for an `update` with 10 readers, p50 (lower is better)", 1, WHATNOT),
+    LOCK_TIME("µs for a plain lock and release, p50 (lower is better)", 1, WHATNOT);
+
+    final String title;
+    final int workers;
+
+    @SuppressWarnings("ImmutableEnumChecker")
+    final List<Contender> contenders;
+
+    /** A row of all systems that have locks. */
+    Row(String title, int workers) {
+        this(title, workers, WHATNOT, ETCD, ZOOKEEPER, HAZELCAST, REDIS, REDISSON);
+    }
+
+    Row(String title, int workers, Contender... contenders) {
+        this.title = title;
+        this.workers = workers;
+        this.contenders = List.of(contenders);
+    }
+}

@@ -1,0 +1,227 @@
+package io.whatnot.compare;
+
+import static io.whatnot.compare.clients.Clients.NODES;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** A new cluster of one system, on loopback, with the defaults of that system. */
+final class Servers {
+    private static final String HOST = "127.0.0.1";
+
+    /** Above the ports of scripts/cluster, and below those of outgoing connections. */
+    private static final AtomicInteger LAST_PORT =
+            new AtomicInteger(ThreadLocalRandom.current().nextInt(30_000, 32_500));
+
+    /** Where all clusters run. The folder {@code data} is in memory, unless {@code disk} is true. */
+    record Site(Path root, Path data, Path logs, boolean disk, Processes processes) {}
+
+    private final Site site;
+    private final Contender contender;
+    private final List<ProcessHandle> running = new ArrayList<>();
+
+    Servers(Site site, Contender contender) {
+        this.site = site;
+        this.contender = contender;
+    }
+
+    /** Returns the addresses for clients. */
+    List<String> start() throws IOException, InterruptedException {
+        Path folder = Files.createTempDirectory(site.data, contender.id());
+        return switch (contender) {
+            case WHATNOT -> startWhatnot();
+            case ETCD -> startEtcd(folder);
+            case ZOOKEEPER -> startZooKeeper(folder);
+            case HAZELCAST -> startHazelcast(folder);
+            case REDIS, REDISSON -> startRedis(folder);
+            case CAFFEINE -> List.of();
+        };
+    }
+
+    List<ProcessHandle> processes() {
+        return List.copyOf(running);
+    }
+
+    void stop() throws IOException, InterruptedException {
+        running.forEach(ProcessHandle::destroyForcibly);
+        if (contender == Contender.WHATNOT) {
+            for (int node = 0; node < NODES; node++) {
+                if (Files.exists(whatnotFile(node, "log"))) {
+                    Files.copy(whatnotFile(node, "log"), log(node), StandardCopyOption.REPLACE_EXISTING);
+                }
+            }
+            cluster("down");
+        } else {
+            running.forEach(process -> process.onExit().join());
+        }
+        running.clear();
+    }
+
+    private List<String> startWhatnot() throws IOException, InterruptedException {
+        cluster("up");
+        for (int node = 0; node < NODES; node++) {
+            ProcessHandle.of(Long.parseLong(
+                            Files.readString(whatnotFile(node, "pid")).strip()))
+                    .ifPresent(running::add);
+        }
+        return Files.readAllLines(site.data.resolve("whatnot/nodes")).stream()
+                .map(line -> line.split(" ", -1)[1])
+                .toList();
+    }
+
+    private void cluster(String command) throws IOException, InterruptedException {
+        ProcessBuilder script =
+                new ProcessBuilder(site.root.resolve("scripts/cluster").toString(), command);
+        script.environment()
+                .put("WHATNOT_CLUSTER_DIR", site.data.resolve("whatnot").toString());
+        script.environment().put("WHATNOT_RAFT_LOG", site.disk ? "rocksdb" : "memory");
+        if (site.processes
+                        .start(script, site.logs.resolve("whatnot-cluster.log"))
+                        .waitFor()
+                != 0) {
+            throw new IOException("\"scripts/cluster " + command + "\" has failed.");
+        }
+    }
+
+    private Path whatnotFile(int node, String name) {
+        return site.data.resolve("whatnot/n" + (node + 1) + "/" + name);
+    }
+
+    private List<String> startEtcd(Path folder) throws IOException {
+        List<Integer> clients = freePorts(NODES);
+        List<Integer> peers = freePorts(NODES);
+        String members = IntStream.range(0, NODES)
+                .mapToObj(node -> "e" + node + "=http://" + address(peers.get(node)))
+                .collect(Collectors.joining(","));
+        for (int node = 0; node < NODES; node++) {
+            String client = "http://" + address(clients.get(node));
+            String peer = "http://" + address(peers.get(node));
+            ProcessBuilder etcd = new ProcessBuilder(
+                    "etcd",
+                    "--name=e" + node,
+                    "--data-dir=" + folder.resolve("e" + node),
+                    "--initial-cluster=" + members,
+                    "--log-level=error",
+                    "--listen-client-urls=" + client,
+                    "--advertise-client-urls=" + client,
+                    "--listen-peer-urls=" + peer,
+                    "--initial-advertise-peer-urls=" + peer);
+            // etcd refuses a flag that a variable also sets, and its members must not talk through a proxy.
+            etcd.environment().keySet().removeIf(name -> name.matches("(?i)ETCD_.*|(HTTPS?|ALL)_PROXY"));
+            launch(node, etcd);
+        }
+        return awaitPorts(clients);
+    }
+
+    private List<String> startZooKeeper(Path folder) throws IOException {
+        List<Integer> clients = freePorts(NODES);
+        List<String> common = new ArrayList<>(List.of(
+                "clientPortAddress=" + HOST,
+                "tickTime=2000",
+                "initLimit=10",
+                "syncLimit=5",
+                "maxClientCnxns=0",
+                "admin.enableServer=false"));
+        for (int node = 0; node < NODES; node++) {
+            common.add("server." + (node + 1) + "=" + address(freePort()) + ":" + freePort());
+        }
+        for (int node = 0; node < NODES; node++) {
+            Path data = Files.createDirectory(folder.resolve("z" + node));
+            Files.writeString(data.resolve("myid"), Integer.toString(node + 1));
+            List<String> settings = new ArrayList<>(common);
+            settings.addAll(List.of("dataDir=" + data, "clientPort=" + clients.get(node)));
+            Path file = Files.write(data.resolve("zoo.cfg"), settings);
+            launch(
+                    node,
+                    Processes.java(
+                            "1g", "org.apache.zookeeper.server.quorum.QuorumPeerMain", List.of(file.toString())));
+        }
+        return awaitPorts(clients);
+    }
+
+    private List<String> startHazelcast(Path folder) throws IOException {
+        List<String> addresses = freePorts(NODES).stream().map(Servers::address).toList();
+        for (int node = 0; node < NODES; node++) {
+            List<String> arguments = List.of(
+                    folder.resolve("ready" + node).toString(), addresses.get(node), String.join(",", addresses));
+            launch(node, Processes.java("1g", HazelcastMember.class.getName(), arguments));
+        }
+        awaitStart(() -> IntStream.range(0, NODES).allMatch(node -> Files.exists(folder.resolve("ready" + node))));
+        return addresses;
+    }
+
+    /** One server. In memory it writes no log at all, and on disk it syncs each change before it answers. */
+    private List<String> startRedis(Path folder) throws IOException {
+        int port = freePort();
+        List<String> settings = List.of(
+                "bind " + HOST,
+                "port " + port,
+                "save \"\"",
+                "appendonly " + (site.disk ? "yes" : "no"),
+                "appendfsync always");
+        Path file = Files.write(folder.resolve("redis.conf"), settings);
+        launch(0, new ProcessBuilder("redis-server", file.toAbsolutePath().toString()).directory(folder.toFile()));
+        return awaitPorts(List.of(port));
+    }
+
+    private void launch(int node, ProcessBuilder server) throws IOException {
+        running.add(site.processes.start(server, log(node)).toHandle());
+    }
+
+    private Path log(int node) {
+        return site.logs.resolve(contender.id() + "-" + (node + 1) + ".log");
+    }
+
+    private List<String> awaitPorts(List<Integer> ports) {
+        awaitStart(() -> ports.stream().allMatch(Servers::listens));
+        return ports.stream().map(Servers::address).toList();
+    }
+
+    private void awaitStart(Callable<Boolean> started) {
+        await("the start of " + contender.title)
+                .atMost(Duration.ofMinutes(3))
+                .failFast("A server has ended.", () -> !running.stream().allMatch(ProcessHandle::isAlive))
+                .until(started);
+    }
+
+    private static boolean listens(int port) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            return socket.isConnected();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static String address(int port) {
+        return HOST + ":" + port;
+    }
+
+    private static List<Integer> freePorts(int count) {
+        return IntStream.range(0, count).mapToObj(i -> freePort()).toList();
+    }
+
+    private static int freePort() {
+        while (true) {
+            try (ServerSocket socket =
+                    new ServerSocket(LAST_PORT.incrementAndGet(), 1, InetAddress.getLoopbackAddress())) {
+                return socket.getLocalPort();
+            } catch (IOException taken) {
+                // Try the next one.
+            }
+        }
+    }
+}

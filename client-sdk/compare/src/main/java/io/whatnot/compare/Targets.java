@@ -1,0 +1,97 @@
+package io.whatnot.compare;
+
+import static io.whatnot.compare.Cell.ours;
+
+import io.whatnot.compare.Results.Ratio;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The ratios that Whatnot wants to have, beside the measured ones, in Markdown. */
+final class Targets {
+    /** If the aim is below the limit, the ratio is one of times, and lower is better. */
+    private record Target(String workload, String against, Cell ours, Cell theirs, double limit, double aim) {
+        String line(Ratio ratio) {
+            String range = ratio.rounds() == 1
+                    ? "measured once"
+                    : Table.ratio(ratio.min()) + " to " + Table.ratio(ratio.max()) + " in " + ratio.rounds()
+                            + " rounds";
+            String reached = reaches(ratio, aim) ? "the aim" : reaches(ratio, limit) ? "the limit" : "neither";
+            return "| "
+                    + String.join(
+                            " | ",
+                            workload,
+                            against,
+                            bound(limit),
+                            bound(aim),
+                            Table.ratio(ratio.median()),
+                            range,
+                            reached)
+                    + " |\n";
+        }
+
+        private boolean reaches(Ratio ratio, double bound) {
+            return aim < limit ? ratio.median() <= bound : ratio.median() >= bound;
+        }
+
+        private String bound(double value) {
+            return (aim < limit ? "≤ " : "≥ ")
+                    + BigDecimal.valueOf(value).stripTrailingZeros().toPlainString();
+        }
+    }
+
+    private static final List<Target> ALL = List.of(
+            new Target(
+                    "a cached lock, one worker",
+                    "Redis",
+                    ours(Row.CACHED_1),
+                    new Cell(Row.LOCKS_1, Contender.REDIS),
+                    30,
+                    200),
+            new Target(
+                    "cached locks, 95 % on own paths",
+                    "Redis", ours(Row.OWN_PATHS_CACHED), new Cell(Row.OWN_PATHS, Contender.REDIS), 1.5, 5),
+            new Target(
+                    "two clients in turns, cached", "a plain lease", ours(Row.TURNS_CACHED), ours(Row.TURNS), 0.8, 1),
+            new Target(
+                    "a hit in `CoherentCache`",
+                    "Caffeine with expiry",
+                    ours(Row.CACHE_HITS),
+                    new Cell(Row.CACHE_HITS, Contender.CAFFEINE),
+                    0.5,
+                    0.9),
+            new Target(
+                    "the time of `update` with 10 readers",
+                    "a plain lock and release",
+                    ours(Row.UPDATE),
+                    ours(Row.LOCK_TIME),
+                    3,
+                    2),
+            new Target(
+                    "hand-overs 20 s after the start",
+                    "the same when warm",
+                    ours(Row.NEW_HAND_OVERS),
+                    ours(Row.HAND_OVERS),
+                    0.5,
+                    0.8),
+            plain("plain locks, one worker", Row.LOCKS_1, 1.3, 2),
+            plain("plain locks, 64 workers", Row.LOCKS_64, 6, 10),
+            plain("plain locks, 256 workers", Row.LOCKS_256, 8, 16));
+
+    private Targets() {}
+
+    private static Target plain(String workload, Row row, double limit, double aim) {
+        return new Target(workload, "ZooKeeper", ours(row), new Cell(row, Contender.ZOOKEEPER), limit, aim);
+    }
+
+    /** Nothing if the results have no target's two cells. */
+    static String table(Results results) {
+        String lines = ALL.stream()
+                .flatMap(target -> results.ratio(target.ours, target.theirs).map(target::line).stream())
+                .collect(Collectors.joining());
+        return lines.isEmpty()
+                ? ""
+                : "\n| target | against | limit | aim | ratio | range | reaches |\n|---|---|--:|--:|--:|---|---|\n"
+                        + lines;
+    }
+}

@@ -1,0 +1,51 @@
+package io.whatnot.compare;
+
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Rows whose cells take turns with each other, in the order of measurement. Rows with many workers come first, because they warm
+ * the code up for the others.
+ */
+enum Trial {
+    NEW_CLUSTER(0, Row.NEW_HAND_OVERS),
+    LOCKS_256(1, Row.LOCKS_256),
+    LOCKS_64(1, Row.LOCKS_64),
+    LOCKS_16(1, Row.LOCKS_16),
+    LOCKS_1(1.5, Row.LOCKS_1, Row.CACHED_1),
+    HAND_OVERS(2, Row.HAND_OVERS),
+    TURNS(2, Row.TURNS, Row.TURNS_CACHED),
+    OWN_PATHS(2, Row.OWN_PATHS, Row.OWN_PATHS_CACHED),
+    READS(1.5, Row.READS),
+    PUTS_256(1.5, Row.PUTS_256),
+    PUTS_64(1, Row.PUTS_64),
+    PUTS_1(1, Row.PUTS_1),
+    UPDATE(2, Row.UPDATE, Row.LOCK_TIME),
+    CACHE_HITS(2, Row.CACHE_HITS),
+    EVENT(2, Row.EVENT),
+    DELIVERIES(2, Row.DELIVERIES);
+
+    /** The time for each cell, compared with other trials. A trial needs more if it runs new code, or takes long to prepare. */
+    final double weight;
+
+    @SuppressWarnings("ImmutableEnumChecker")
+    final List<Row> rows;
+
+    Trial(double weight, Row... rows) {
+        this.weight = weight;
+        this.rows = List.of(rows);
+    }
+
+    /** Its name for {@code --only}. */
+    String id() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Whether {@code --disk} measures it without {@code --only}. */
+    boolean isUsualOnDisk() {
+        return switch (this) {
+            case LOCKS_256, LOCKS_64, LOCKS_1, HAND_OVERS, PUTS_256, PUTS_64, PUTS_1 -> true;
+            default -> false;
+        };
+    }
+}
