@@ -15,9 +15,9 @@ final class Chart {
     private static final String OURS = "#2478e8";
 
     private static final int PANELS_MAX = 4;
-    private static final int PANEL_WIDTH = 410;
-    private static final int LABEL_WIDTH = 116;
-    private static final int SCALE_WIDTH = 212;
+    private static final int PANEL_WIDTH = 430;
+    private static final int LABEL_WIDTH = 138;
+    private static final int SCALE_WIDTH = 200;
     private static final int LINE_HEIGHT = 19;
 
     private record Dot(String label, double perSecond, boolean ours) {}
