@@ -46,14 +46,24 @@ record SeedRun(long seed, Outcome outcome, Optional<String> failure) {
         return of(seed, "--etcd --steps " + faultCount, EtcdSimulator.faults(seed, faultCount), EtcdSimulator::run);
     }
 
+    /** Runs only the world of cached leases. It repeats only every tenth seed, which leaves time for more seeds. */
+    static SeedRun ofCachingWorld(long seed, int rounds) {
+        List<CachingSimulator.Move> moves = CachingSimulator.moves(seed, rounds);
+        return of(seed, "--caching --steps " + rounds, moves, CachingSimulator::run, seed % 10 == 0);
+    }
+
     /** Runs only the world in which faults overlap. */
     static SeedRun ofBusyWorld(long seed, int stepCount) {
         return of(seed, "--steps " + stepCount, Simulator.steps(seed, stepCount), Simulator::run);
     }
 
     private static <T> SeedRun of(long seed, String options, List<T> steps, Runner<T> runner) {
+        return of(seed, options, steps, runner, true);
+    }
+
+    private static <T> SeedRun of(long seed, String options, List<T> steps, Runner<T> runner, boolean isRepeated) {
         Outcome outcome = runner.run(seed, steps, false);
-        Outcome again = ONCE ? outcome : runner.run(seed, steps, false);
+        Outcome again = ONCE || !isRepeated ? outcome : runner.run(seed, steps, false);
         if (outcome.hash() != again.hash()) {
             return new SeedRun(
                     seed,

@@ -7,6 +7,9 @@ import java.util.function.LongFunction;
 
 /** Runs seeds, as many at once as there are processors; see {@code scripts/simulate}. */
 final class SimulationMain {
+    /** In so many seeds of the caching world, all that it counts must happen. */
+    private static final int SEEDS_THAT_SEE_ALL = 100;
+
     private final AtomicLong next;
     private final long end;
     private final LongFunction<SeedRun> worlds;
@@ -26,13 +29,17 @@ final class SimulationMain {
      * Runs them; the last line tells how many there were and what was found.
      *
      * @param args {@code --seeds N}, {@code --seed S} for the first, {@code --steps N}, {@code --hashes} to print each,
-     *     {@code --etcd} for the world of etcd's clients
+     *     {@code --etcd} for the world of etcd's clients, {@code --caching} for that of cached leases
      */
     public static void main(String[] args) throws InterruptedException {
         long seeds = 200;
         long first = 1;
         boolean etcd = List.of(args).contains("--etcd");
-        int steps = etcd ? EtcdSimulator.FAULTS_OF_A_SEED : 2_000;
+        boolean caching = List.of(args).contains("--caching");
+        if (etcd && caching) {
+            throw new IllegalArgumentException("--etcd and --caching are two worlds; give only one");
+        }
+        int steps = etcd ? EtcdSimulator.FAULTS_OF_A_SEED : caching ? CachingSimulator.ROUNDS_OF_A_SEED : 2_000;
         boolean hashes = false;
         for (int i = 0; i < args.length; i++) {
             switch (args[i]) {
@@ -40,17 +47,32 @@ final class SimulationMain {
                 case "--seed" -> first = Long.parseLong(args[++i]);
                 case "--steps" -> steps = Integer.parseInt(args[++i]);
                 case "--hashes" -> hashes = true;
-                case "--etcd" -> {}
+                case "--etcd", "--caching" -> {}
                 default -> throw new IllegalArgumentException("unknown option " + args[i]);
             }
         }
         int count = steps;
-        SimulationMain main = new SimulationMain(
-                first, seeds, seed -> etcd ? SeedRun.ofEtcdWorld(seed, count) : SeedRun.of(seed, count), hashes);
+        Tally tally = new Tally();
+        LongFunction<SeedRun> worlds = caching
+                ? seed -> counted(SeedRun.ofCachingWorld(seed, count), tally)
+                : seed -> etcd ? SeedRun.ofEtcdWorld(seed, count) : SeedRun.of(seed, count);
+        SimulationMain main = new SimulationMain(first, seeds, worlds, hashes);
         main.run();
+        if (caching) {
+            System.out.println(tally);
+            if (seeds >= SEEDS_THAT_SEE_ALL && !tally.missing().isEmpty()) {
+                main.violations++;
+                System.out.println("The run proves too little, because these never happened: " + tally.missing());
+            }
+        }
         System.out.println("seeds=" + seeds + " operations=" + main.operations + " faults=" + main.faults
                 + " violations=" + main.violations);
         System.exit(main.violations == 0 ? 0 : 1);
+    }
+
+    private static SeedRun counted(SeedRun run, Tally tally) {
+        tally.add(run.outcome().counts());
+        return run;
     }
 
     private void run() throws InterruptedException {

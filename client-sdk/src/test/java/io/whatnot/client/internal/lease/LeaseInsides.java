@@ -1,0 +1,59 @@
+package io.whatnot.client.internal.lease;
+
+import io.whatnot.client.LeaseContext;
+import io.whatnot.client.LeaseRequest;
+import io.whatnot.core.model.LeaseCommand;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.assertj.core.util.introspection.FieldSupport;
+import org.jspecify.annotations.Nullable;
+
+/** What a simulation needs of a client's leases, and can't reach through the API. */
+public final class LeaseInsides {
+    private static final List<String> COLLECTIONS = List.of(
+            "tickets",
+            "leases",
+            "withdrawals",
+            "sessions.paused",
+            "cached.lines",
+            "cached.leases",
+            "cached.idle.leases",
+            "cached.owners.byLabel");
+
+    private LeaseInsides() {}
+
+    /** Takes the fast path of the blocking {@code acquire}; returns null where that would block. */
+    public static @Nullable LeaseContext useAtOnce(LeaseRequest request) {
+        ClientLeaseRequest asked = (ClientLeaseRequest) request;
+        LeaseKeeper keeper = asked.keeper();
+        LeaseCommand.Acquire command = new LeaseCommand.Acquire(asked.namespace(), asked.targets(), 0, 0, "", true, 0);
+        return keeper.context()
+                .lock()
+                .get(() -> keeper.cached().tryUse(command, Objects.requireNonNull(asked.owner())));
+    }
+
+    /** Whether it is a use of a cached lease. */
+    public static boolean isUse(LeaseContext lease) {
+        return lease instanceof LeaseUse;
+    }
+
+    /** Describes all that the client of a request keeps for leases. */
+    public static List<String> leftovers(LeaseRequest request) {
+        LeaseKeeper keeper = ((ClientLeaseRequest) request).keeper();
+        List<String> left = new ArrayList<>();
+        for (String field : COLLECTIONS) {
+            Object value = FieldSupport.extraction().fieldValue(field, Object.class, keeper);
+            Collection<?> items = value instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) value;
+            if (!items.isEmpty()) {
+                left.add(field + "=" + items);
+            }
+        }
+        if (keeper.cached().running != 0) {
+            left.add("running uses=" + keeper.cached().running);
+        }
+        return left;
+    }
+}

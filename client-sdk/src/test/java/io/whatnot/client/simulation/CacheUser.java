@@ -1,0 +1,217 @@
+package io.whatnot.client.simulation;
+
+import static io.whatnot.client.simulation.CachingWorld.MILLI;
+
+import io.whatnot.client.Namespace;
+import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.coherence.Coherence;
+import io.whatnot.client.internal.coherence.Entry;
+import io.whatnot.client.internal.coherence.KeyHash;
+import io.whatnot.client.internal.coherence.Write;
+import io.whatnot.client.simulation.StalenessChecker.Loaded;
+import io.whatnot.client.simulation.Tally.Seen;
+import io.whatnot.core.model.Target;
+import io.whatnot.core.testing.simulation.SimulatedProcess;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** One process's coherent cache: the real protocol over a map, with slow loads and slow changes. */
+final class CacheUser {
+    private static final List<KeyHash> KEYS = List.of(new KeyHash(0, 1), new KeyHash(0, 2), new KeyHash(1, 1));
+    /** More keys than the notes of a stripe can hold. */
+    private static final List<KeyHash> CROWD =
+            IntStream.range(3, 40).mapToObj(bits -> new KeyHash(0, bits)).toList();
+
+    private static final Duration WAIT = Duration.ofSeconds(20);
+
+    private final CachingWorld world;
+    private final StalenessChecker database;
+    private final SimulatedProcess process;
+    private final Coherence coherence;
+    private final Map<KeyHash, Entry<Loaded>> entries = new HashMap<>();
+    private boolean isStopped;
+
+    CacheUser(CachingWorld world, SimulatedProcess process, Namespace namespace, SplittableRandom random) {
+        this.world = world;
+        this.database = world.database;
+        this.process = process;
+        this.coherence =
+                new Coherence(namespace, "/rows", 100, process::nanoTime, random::nextLong, new Coherence.Listener() {
+                    @Override
+                    public void termBegan(boolean droppedStripe) {
+                        if (droppedStripe) {
+                            world.tally.count(Seen.DROPPED_STRIPES);
+                        }
+                    }
+                });
+        world.caches.add(this);
+    }
+
+    private void after(long nanos, Runnable action) {
+        process.after(nanos, () -> {
+            if (!isStopped) {
+                action.run();
+            }
+        });
+    }
+
+    /** Mostly short; sometimes longer than a session's ttl. */
+    private static long duration(SplittableRandom dice) {
+        int kind = dice.nextInt(12);
+        return dice.nextLong((kind == 0 ? 4_000 : kind < 4 ? 500 : 10) * MILLI);
+    }
+
+    /** Records that the cache takes room in the session, for one target or two. */
+    private Attempt takeRoom() {
+        String owner = process.name() + "/cache-" + database.now();
+        List<Target> targets = List.of(Target.element("/rows/0"), Target.element("/rows/1"));
+        Attempt attempt = new Attempt(process, owner, targets, false, world.nanos());
+        world.attempts.add(attempt);
+        return attempt;
+    }
+
+    // ---- reading
+
+    /** Gets some of the keys. */
+    void read(SplittableRandom dice) {
+        after(0, () -> KEYS.stream().filter(key -> dice.nextInt(3) != 0).forEach(key -> get(key, dice)));
+    }
+
+    private void get(KeyHash key, SplittableRandom dice) {
+        if (serve(key)) {
+            world.tally.count(Seen.HITS);
+            return;
+        }
+        Attempt room = takeRoom();
+        CompletableFuture<Boolean> covered = coherence.cover(key).done();
+        covered.thenRun(() -> room.endedNanos = world.nanos());
+        CompletableFuture<Boolean> waited = covered.copy();
+        after(50 * MILLI, () -> waited.complete(false));
+        world.onAnswer(waited, (isCovered, failure) -> {
+            if (serve(key)) {
+                world.tally.count(Seen.HITS_AFTER_A_RECALL);
+            } else {
+                load(key, dice);
+            }
+        });
+    }
+
+    /** Returns whether the cache has a value, and checks it. */
+    private boolean serve(KeyHash key) {
+        Entry<Loaded> entry = entries.get(key);
+        if (entry == null || !entry.isCurrent()) {
+            return false;
+        }
+        database.serves(process.name(), key, entry.value());
+        return true;
+    }
+
+    private void load(KeyHash key, SplittableRandom dice) {
+        Entry<Loaded> fresh = coherence.beginLoad(key);
+        Loaded value = database.load(key);
+        world.simulation.say(() -> process + " loads " + value + " for " + key + (fresh == null ? ", uncovered" : ""));
+        if (fresh == null) {
+            world.tally.count(Seen.UNCOVERED_LOADS);
+            return;
+        }
+        after(duration(dice), () -> {
+            if (database.isStale(key, value)) {
+                world.tally.count(Seen.OVERTAKEN_LOADS);
+            }
+            entries.put(key, fresh.fill(value));
+            serve(key);
+        });
+    }
+
+    // ---- writing
+
+    /** Updates or invalidates one key, several, or all. */
+    void write(SplittableRandom dice) {
+        after(0, () -> {
+            int kind = dice.nextInt(10);
+            List<KeyHash> keys = kind < 2 ? KEYS : List.of(KEYS.get(dice.nextInt(KEYS.size())));
+            List<KeyHash> named = new ArrayList<>(keys);
+            named.addAll(kind == 2 ? CROWD : List.of());
+            Attempt room = takeRoom();
+            world.simulation.say(() -> room.owner + " writes " + keys);
+            Write write = kind == 0 ? coherence.writeAll(room.owner, WAIT) : coherence.write(named, room.owner, WAIT);
+            if (dice.nextInt(3) == 0) {
+                long changed = change(keys);
+                await(write.invalidate(), room, keys, changed, changed);
+            } else {
+                update(write, room, keys, dice);
+            }
+        });
+    }
+
+    private void update(Write write, Attempt room, List<KeyHash> keys, SplittableRandom dice) {
+        long called = database.now();
+        world.onAnswer(write.ready(), (lease, failure) -> {
+            if (lease == null) {
+                failed(room, failure);
+                return;
+            }
+            if (!world.isQuietSince(world.nanos()) && dice.nextInt(20) == 0) {
+                long pastTheTtl = (CachingWorld.TTL_MILLIS_MAX + 1_000) * MILLI;
+                world.disturb(pastTheTtl);
+                process.stall(pastTheTtl);
+            }
+            after(duration(dice), () -> {
+                if (!lease.isHeld()) {
+                    world.tally.count(Seen.UPDATES_PAST_THEIR_LEASE);
+                }
+                long changed = change(keys);
+                await(write.finish(), room, keys, called, changed);
+            });
+        });
+    }
+
+    private long change(List<KeyHash> keys) {
+        long now = database.now();
+        world.simulation.say(() -> process + " changes " + keys + " at " + now);
+        keys.forEach(key -> database.change(key, now));
+        return now;
+    }
+
+    private void await(CompletableFuture<Void> call, Attempt room, List<KeyHash> keys, long called, long changed) {
+        world.onAnswer(call, (nothing, failure) -> {
+            if (failure != null) {
+                failed(room, failure);
+                return;
+            }
+            world.simulation.say(() -> room.owner + " returns");
+            world.simulation.trace(changed);
+            world.tally.count(Seen.CACHE_WRITES);
+            room.endedNanos = world.nanos() + 200 * MILLI; // it does not wait for its release
+            keys.forEach(key -> database.returned(key, called, changed));
+            // The worst moment for a get, also in a process that is paused and has not heard of anything.
+            world.caches.stream()
+                    .filter(cache -> !cache.process.isSuspended())
+                    .forEach(cache -> keys.forEach(cache::serve));
+        });
+    }
+
+    private void failed(Attempt room, @Nullable Throwable failure) {
+        room.endedNanos = world.nanos();
+        if (isStopped) {
+            return;
+        }
+        if (!(failure instanceof WhatnotException why)) {
+            throw new AssertionError(room + " fails with " + failure, failure);
+        }
+        world.refusals.requestFailed(room, why);
+    }
+
+    /** The process is ending. */
+    void stop() {
+        isStopped = true;
+        world.caches.remove(this);
+    }
+}
