@@ -18,7 +18,10 @@ import org.h2.tools.Server;
  * <p>It is among the tests, so that the jar of the samples needs neither H2 nor Caffeine.
  */
 public final class CacheDemo {
-    private static final List<String> NAMES = List.of("one", "two", "three");
+    /** Only its writes are timed, because a pause is no cost of a cache. */
+    static final String UNDISTURBED = "one";
+
+    private static final List<String> NAMES = List.of(UNDISTURBED, "two", "three");
     private static final long CALM_MILLIS = 5_000;
     /** Longer than a session lasts by default. */
     private static final long TROUBLE_MILLIS = 13_000;
@@ -80,6 +83,7 @@ public final class CacheDemo {
             for (String name : NAMES) {
                 stage.start(name, CachingInstance.class, endpoints, name, kind, database, file.toString());
             }
+            stage.await(() -> stage.said("has connected").size() == NAMES.size());
             stage.await(() -> stage.said("is ready").size() == NAMES.size());
             for (String name : NAMES) {
                 stage.tell(name, "begin");
@@ -105,12 +109,12 @@ public final class CacheDemo {
     private static void print(String name, Scoreboard board) {
         System.out.printf(
                 Locale.ROOT,
-                "%-20s %,12d %,12d %7.2f %% %,9d ns %,7d %,11d ms%n",
+                "%-20s %,12d %,12d %7.2f %% %12s %,7d %,11d ms%n",
                 name,
                 board.get(Count.READS),
                 board.get(Count.STALE_READS),
                 100 - 100.0 * board.get(Count.LOADS) / board.get(Count.READS),
-                board.medianReadNanos(),
+                board.medianRead(),
                 board.get(Count.WRITES),
                 board.get(Count.LONGEST_WRITE_MILLIS));
     }

@@ -3,6 +3,7 @@ package io.whatnot.samples.demo;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.WhatnotException;
+import io.whatnot.core.model.Value;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +16,7 @@ import java.sql.SQLException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /** A process that reads random rows through a cache in one thread, and changes random rows in another. */
 final class CachingInstance {
@@ -24,7 +26,7 @@ final class CachingInstance {
     private final Scoreboard board;
     private final Connection reading;
     private final Connection writing;
-    private volatile boolean isEnding;
+    private volatile boolean isCounting;
 
     private CachingInstance(Scoreboard board, Connection reading, Connection writing) {
         this.board = board;
@@ -45,13 +47,16 @@ final class CachingInstance {
             RowCache cache = arguments[2].equals("coherent")
                     ? new RowCache.Coherent(shop, instance::load)
                     : new RowCache.Watched(shop, instance::load);
-            shop.lease("/instances/" + arguments[1]).acquire().close(); // opens the session
-            System.out.println("is ready");
+            shop.put("/instances/" + arguments[1], Value.of("started")); // waits for the cluster
+            System.out.println("has connected");
+            IntStream.range(0, Scoreboard.ROWS).forEach(cache::get);
+            System.out.println("has read each row once, and is ready");
             orders.readLine();
+            instance.isCounting = true;
             repeat(() -> instance.read(cache));
-            repeat(() -> instance.write(cache));
+            repeat(() -> instance.write(cache, arguments[1].equals(CacheDemo.UNDISTURBED)));
             orders.readLine();
-            instance.isEnding = true;
+            instance.isCounting = false;
         }
     }
 
@@ -81,14 +86,14 @@ final class CachingInstance {
         return 1;
     }
 
-    private long write(RowCache cache) throws Exception {
+    private long write(RowCache cache, boolean isTimed) throws Exception {
         int row = ThreadLocalRandom.current().nextInt(Scoreboard.ROWS);
         long began = System.nanoTime();
         try {
             long version = cache.update(row, () -> change(row));
-            board.written(row, version, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began));
+            board.written(row, version, isTimed ? TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began) : 0);
         } catch (WhatnotException e) {
-            if (!isEnding) {
+            if (isCounting) {
                 System.out.println("could not complete a write: " + e.getMessage());
             }
         }
@@ -96,7 +101,9 @@ final class CachingInstance {
     }
 
     private long load(int row) throws SQLException {
-        board.add(Scoreboard.Count.LOADS);
+        if (isCounting) {
+            board.add(Scoreboard.Count.LOADS);
+        }
         return query(reading, "select version from products where id = ?", row);
     }
 

@@ -23,7 +23,7 @@ final class Scoreboard {
         LONGEST_WRITE_MILLIS
     }
 
-    static final int ROWS = 1_000;
+    static final int ROWS = 300;
 
     private static final VarHandle LONGS = MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
     private static final int STEP_NANOS = 10;
@@ -69,13 +69,13 @@ final class Scoreboard {
         return number(FIRST_COUNT + count.ordinal());
     }
 
-    long medianReadNanos() {
+    String medianRead() {
         long left = get(Count.READS) / 2;
         int step = 0;
         while (step < STEPS && left > 0) {
             left -= number(FIRST_STEP + step++);
         }
-        return (long) step * STEP_NANOS;
+        return (step == STEPS ? "> " : "") + step * STEP_NANOS + " ns";
     }
 
     private long number(int index) {
