@@ -62,12 +62,24 @@ collector() {
 }
 
 # compiler_limits OPTIONS: with few cores, Java's compiler slows down a new node for almost a minute. These limits give the compiler
-# less work. Prints nothing if the user's options set one of the limits.
+# less work, and let it begin sooner: until then, a method collects a profile, and takes several times as long.
+# Prints nothing if the user's options set one of the limits, a threshold or the highest tier.
 compiler_limits() {
   case "$1 ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}" in
-    *InlineSmallCode=* | *FreqInlineSize=* | *LoopOptsCount=*) ;;
-    *) ! has_few_cores || echo "-XX:InlineSmallCode=1000 -XX:FreqInlineSize=200 -XX:LoopOptsCount=5" ;;
+    *InlineSmallCode=* | *FreqInlineSize=* | *MaxInlineLevel=* | *LoopOptsCount=* | *CompileThreshold* | *InvocationThreshold=* | *TieredStop*) ;;
+    *) ! has_few_cores || echo "-XX:InlineSmallCode=500 -XX:FreqInlineSize=120 -XX:MaxInlineLevel=9 -XX:LoopOptsCount=5 -XX:CompileThresholdScaling=0.2" ;;
   esac
+}
+
+# huge_pages ROOT [OPTIONS]: huge pages win back the speed that compiler_limits costs a warm node. Prints the flag only if Linux gives them
+# on request: without them Java would warn. ROOT is the folder with /sys.
+huge_pages() {
+  case "${2:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}" in
+    *HugePages* | *LargePage*) return 0 ;;
+  esac
+  if has_few_cores && grep -qsF '[madvise]' "$1/sys/kernel/mm/transparent_hugepage/enabled"; then
+    echo "-XX:+UseTransparentHugePages"
+  fi
 }
 
 # memory_limits ROOT: the memory limits of this process's control group and its parents, in bytes. ROOT is the folder with /proc and /sys.
@@ -201,7 +213,8 @@ exec_node() {
   flags=$(jvm_flags) || exit 1
   memory=$(node_memory "${WHATNOT_NODE_OPTS:-}") || exit 2
   # shellcheck disable=SC2046,SC2086 # flags are words
-  exec "$java" $flags $memory $(compiler_limits "${WHATNOT_NODE_OPTS:-}") $(native_trimming "${WHATNOT_NODE_OPTS:-}") -XX:+ExitOnOutOfMemoryError \
+  exec "$java" $flags $memory $(compiler_limits "${WHATNOT_NODE_OPTS:-}") $(huge_pages '' "${WHATNOT_NODE_OPTS:-}") \
+    $(native_trimming "${WHATNOT_NODE_OPTS:-}") -XX:+ExitOnOutOfMemoryError \
     -Dio.netty.allocator.type=pooled -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled ${archive_flag:+"$archive_flag"} \
     ${WHATNOT_LOG_CONFIG:+-Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider -Dslf4j.internal.verbosity=WARN "-Dlogback.configurationFile=$WHATNOT_LOG_CONFIG"} \
     ${WHATNOT_NODE_OPTS:-} -cp "$jars" io.whatnot.node.NodeMain "$@"

@@ -131,6 +131,32 @@ final class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({
+        "2, always [madvise] never, -Da=b, -XX:+UseTransparentHugePages",
+        "4, always [madvise] never, -Da=b, ''",
+        "2, always madvise [never], -Da=b, ''",
+        "2, always [madvise] never, -XX:-UseTransparentHugePages, ''",
+        "2, always [madvise] never, -XX:+UseLargePages, ''"
+    })
+    void aNodeWithFewCoresAsksForHugePagesIfLinuxOffersThemAndTheUserHasNotChosen(
+            int cores, String mode, String options, String flag) throws Exception {
+        write("machine/sys/kernel/mm/transparent_hugepage/enabled", mode);
+
+        assertThat(run("nproc() { echo %d; }; huge_pages machine %s; huge_pages macos".formatted(cores, options)))
+                .isEqualToIgnoringNewLines(flag);
+    }
+
+    @Test
+    void theUsersThresholdsForTheCompilerAreNotScaled() throws Exception {
+        String limits = "nproc() { echo 2; }; compiler_limits ";
+
+        assertThat(run(limits + "-Da=b")).contains("-XX:CompileThresholdScaling=");
+        assertThat(run(limits + "-XX:Tier4InvocationThreshold=900")).isEmpty();
+        assertThat(run("JAVA_TOOL_OPTIONS=-XX:CompileThresholdScaling=1; " + limits + "-Da=b"))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         // a container, with version 2 and 1 of control groups
         "0::/, memory.max, 1073741824, 716",
         "4:memory:/docker/abc, memory/memory.limit_in_bytes, 268435456, 179",
