@@ -24,11 +24,14 @@ final class FirstReleaseUpgradeTest {
     void todaysNodeRefusesToJoinAndARestartOfAllNodesKeepsDataAndLocks(@TempDir Path folder) throws Exception {
         Jars first = Release.first().jars();
         try (UpgradedCluster cluster = UpgradedCluster.start(folder, Release.first(), "rocksdb");
-                NamespaceManager client = cluster.connect("client")) {
+                NamespaceManager client = cluster.connect("client");
+                NamespaceManager rival = cluster.connect("rival")) {
             client.admin().changeSettings(RefusedRequests.LIMITS);
             Namespace shop = client.namespace("shop");
             LeaseContext held = shop.lease("/held").acquire();
             shop.put("/held", Value.of("before"), Put.with().lease(held));
+            CachingUsers caching = new CachingUsers(client, rival);
+            caching.assertNothingIsCached();
             cluster.storeRefusalsInSnapshots(client);
 
             cluster.stop(0);
@@ -62,6 +65,7 @@ final class FirstReleaseUpgradeTest {
                 cluster.compareStatesUnder(leader, client);
                 load.stopAndCheck();
             }
+            caching.awaitCaching();
         }
     }
 }

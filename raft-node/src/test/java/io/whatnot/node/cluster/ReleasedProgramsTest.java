@@ -2,8 +2,13 @@ package io.whatnot.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.client.LeaseContext;
+import io.whatnot.client.Namespace;
+import io.whatnot.client.NamespaceManager;
+import io.whatnot.core.model.FeatureLevel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +61,39 @@ final class ReleasedProgramsTest {
 
         assertThat(classes.resolve("FakeNamespace.class")).exists();
         assertThat(classes.resolve("FakeNamespaceManagerBuilder.class")).exists();
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.whatnot.node.cluster.Release#all")
+    void aReleasedClientGetsPastTheIdleLeasesOfACachingOne(Release release) throws Exception {
+        try (TestCluster today = TestCluster.start(folder, 1);
+                NamespaceManager caching = NamespaceManager.builder()
+                        .name("caching")
+                        .sessionTtl(Duration.ofMinutes(10))
+                        .cachedLeases(10, Duration.ofHours(1))
+                        .connect(today.endpoints())) {
+            caching.admin().raiseLevel(FeatureLevel.NEWEST);
+            Namespace shop = caching.namespace("shop");
+            shop.lease("/waited").prefix().shared().cached().acquire().close();
+            shop.lease("/tried").cached().acquire().close();
+            shop.lease("/written").cached().acquire().close();
+            LeaseContext used = shop.lease("/used").cached().acquire();
+
+            String output = new UserPrograms(release, folder).runNeighbour(today.endpoint(0));
+
+            assertThat(output.lines())
+                    .containsExactlyInAnyOrder(
+                            "held /waited SHARED caching",
+                            "held /tried EXCLUSIVE caching",
+                            "held /written EXCLUSIVE caching",
+                            "held /used EXCLUSIVE caching",
+                            "waited",
+                            "try succeeded after [LOCK_TIMEOUT]",
+                            "put succeeded after [LOCKED]",
+                            "in use false",
+                            "exit code 0");
+            assertThat(used.isHeld()).isTrue();
+        }
     }
 
     /** Compares files, because AssertJ then shows only the lines that differ. */

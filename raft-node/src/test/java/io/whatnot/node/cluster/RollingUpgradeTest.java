@@ -47,7 +47,7 @@ final class RollingUpgradeTest {
                     () -> sendRefusedWrites(rival.namespace("shop")), 0, 20, TimeUnit.MILLISECONDS);
             cluster.storeRefusalsInSnapshots(operator);
 
-            upgrade(cluster, operator);
+            upgrade(cluster, operator, new CachingUsers(operator, rival));
 
             load.stopAndCheck();
             assertThatThrownBy(() -> rival.namespace("shop").put("/held", Value.of("rival")))
@@ -63,10 +63,14 @@ final class RollingUpgradeTest {
         }
     }
 
-    private static void upgrade(UpgradedCluster cluster, NamespaceManager operator) throws Exception {
+    private static void upgrade(UpgradedCluster cluster, NamespaceManager operator, CachingUsers caching)
+            throws Exception {
+        caching.assertNothingIsCached();
         cluster.restart(0, Jars.TODAY);
         cluster.compareStatesUnder(1, operator); // an old leader
+        caching.assertNothingIsCached();
         cluster.compareStatesUnder(0, operator); // a new leader
+        caching.assertNothingIsCached();
 
         cluster.restart(1, Jars.TODAY);
         cluster.compareStatesUnder(0, operator); // the old node is now the minority
@@ -79,6 +83,7 @@ final class RollingUpgradeTest {
         operator.admin().raiseLevel(FeatureLevel.NEWEST);
         cluster.awaitLevel(FeatureLevel.NEWEST);
         cluster.compareStatesUnder(2, operator);
+        caching.awaitCaching();
     }
 
     /** These refusals are also under way while a node stops or catches up. */

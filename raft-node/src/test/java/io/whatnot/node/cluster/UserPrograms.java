@@ -54,6 +54,13 @@ final class UserPrograms {
         return run(java(classPath, "Program", endpoint), Map.of());
     }
 
+    /** Compiles and runs the program that meets cached leases, with the jars of the release. */
+    String runNeighbour(String endpoint) throws IOException, InterruptedException {
+        Path classes = compile(release.jars(), Release.RESOURCES.resolve("Neighbour.java"));
+        return run(
+                java(release.jars().clientClassPath() + File.pathSeparator + classes, "Neighbour", endpoint), Map.of());
+    }
+
     /** Runs the script with this command line. Returns its output and exit code. */
     String runScript(Jars jars, String endpoint) throws IOException, InterruptedException {
         Path bin = Files.createDirectories(folder.resolve("bin"));
