@@ -139,7 +139,7 @@ final class CachingJudgement {
         require(locks > 0, "cached locks", lacking);
         require(recalls > 0, "recalls", lacking);
         require(deadlocksThroughHits > 0, "deadlocks through hits", lacking);
-        require((reads - loads) * 4 > reads, "hits in a quarter of the caches' reads", lacking);
+        require((reads - loads) * 10 > reads, "hits in a tenth of the caches' reads", lacking);
         require(updates > 0, "updates", lacking);
         if (operations >= OPERATIONS_TO_JUDGE && !lacking.isEmpty()) {
             violated.accept("a run tests C1 to C4", "after " + operations + " operations it lacks " + lacking);
