@@ -2,9 +2,15 @@ package io.whatnot.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.client.internal.Simulated;
+import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.Caching;
+import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseId;
+import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Value;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReadWriteLock;
 import org.junit.jupiter.api.Test;
@@ -101,6 +107,22 @@ final class CachedLeaseOwnersTest extends CachingClients {
         anns.close();
         upgrade.join().close();
         assertThat(cluster.leases()).isEmpty();
+    }
+
+    @Test
+    void anOwnerDoesNotWaitIfTheSessionHasNoRoomToShowItsUse() {
+        AdminCommand limit = new AdminCommand.ChangeSettings(List.of(new AdminCommand.Setting("ownedMax", 5)));
+        Simulated.send(client, "", limit, Result.class).join();
+        LeaseRequest three = ns.leaseAll(Target.element("/a"), Target.element("/b"), Target.element("/c"))
+                .shared()
+                .cached();
+        granted(three.owner("ann"));
+        granted(three.owner("bob"));
+        granted(others.lease("/d"));
+        assertThat(failureOf(cached(ns, "/d", "ann").acquireAsync()))
+                .isInstanceOfSatisfying(
+                        WhatnotException.class, why -> assertThat(why.code()).isEqualTo(ErrorCode.RESOURCE_EXHAUSTED));
+        assertThat(cluster.state().locks().waiting()).isEmpty();
     }
 
     @Test

@@ -230,6 +230,14 @@ final class LeaseAsk implements LeaseTicket.Receiver {
         }
     }
 
+    /** Withdraws a request that may wait in the cluster, and treats it as refused. */
+    void stopWaiting(Refused why) {
+        if (ticket != null && ticket.isPending() && ticket.request().waitMillis() > 0) {
+            ticket.takeBack();
+            refused(why);
+        }
+    }
+
     private Repeats repeats() {
         if (repeats == null) {
             repeats = new Repeats(keeper.sessions(), keeper.uses(), context.requestDeadline(), this::askTheCluster);

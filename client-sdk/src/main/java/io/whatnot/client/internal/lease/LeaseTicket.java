@@ -83,6 +83,11 @@ final class LeaseTicket implements CommandCall.Tracker {
         return acquire;
     }
 
+    /** Whether its receiver has yet to hear the result. */
+    boolean isPending() {
+        return state == State.ASKING || state == State.QUEUED;
+    }
+
     // ---- asking
 
     void ask() {

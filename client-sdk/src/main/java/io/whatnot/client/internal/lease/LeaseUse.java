@@ -7,6 +7,7 @@ import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.base.Owners;
 import io.whatnot.client.internal.callback.ClientFuture;
+import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Target;
@@ -205,7 +206,13 @@ final class LeaseUse extends HeldLease {
 
         @Override
         public void refused(Refused refused) {
-            failed(Errors.of(refused));
+            if (refused.code() == ErrorCode.RESOURCE_EXHAUSTED && state == State.OPEN) {
+                visibility = Visibility.HIDDEN;
+                callEnds();
+                owner.stopWaiting(refused);
+            } else {
+                failed(Errors.of(refused));
+            }
         }
 
         @Override

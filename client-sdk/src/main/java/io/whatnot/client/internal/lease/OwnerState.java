@@ -3,6 +3,7 @@ package io.whatnot.client.internal.lease;
 import io.whatnot.client.LossReason;
 import io.whatnot.client.internal.base.Owners;
 import io.whatnot.core.model.LeaseCommand;
+import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Target;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,9 +39,8 @@ final class OwnerState implements ClientLease.Observer {
     private final All all;
     private final List<LeaseUse> uses = new ArrayList<>(1);
     private int ordinaryLeases;
-    private int asks;
-    /** Its latest request. Only that can wait inside the client. */
-    private @Nullable LeaseAsk latest;
+    /** Oldest first. Only a single request can wait inside the client. */
+    private final List<LeaseAsk> asks = new ArrayList<>(1);
 
     private OwnerState(All all, String label) {
         this.all = all;
@@ -49,29 +49,29 @@ final class OwnerState implements ClientLease.Observer {
 
     /** Whether it holds nothing and asks for nothing, so that nobody can be waiting for it. */
     boolean isEmpty() {
-        return asks == 0 && ordinaryLeases == 0 && uses.isEmpty();
+        return asks.isEmpty() && ordinaryLeases == 0 && uses.isEmpty();
     }
 
     boolean isAsking() {
-        return asks > 0;
+        return !asks.isEmpty();
     }
 
     /** Adds a request. An earlier one moves to the cluster, because the owner may soon hold something while it waits. */
     void asks(LeaseAsk ask) {
-        LeaseAsk earlier = latest;
-        asks++;
-        latest = ask;
-        if (earlier != null) {
-            earlier.moveToTheCluster();
+        asks.add(ask);
+        if (asks.size() > 1) {
+            asks.get(0).moveToTheCluster();
         }
     }
 
     void stopsAsking(LeaseAsk ask) {
-        asks--;
-        if (latest == ask) {
-            latest = null;
-        }
+        asks.remove(ask);
         forgetIfEmpty();
+    }
+
+    /** The cluster has refused to learn of one of its uses, so it must not wait. */
+    void stopWaiting(Refused why) {
+        List.copyOf(asks).forEach(ask -> ask.stopWaiting(why));
     }
 
     void holds(ClientLease ordinary) {
