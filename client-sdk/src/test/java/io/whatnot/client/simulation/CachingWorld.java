@@ -3,6 +3,7 @@ package io.whatnot.client.simulation;
 import io.whatnot.client.internal.base.IdleLimits;
 import io.whatnot.client.simulation.Tally.Seen;
 import io.whatnot.core.model.Caching;
+import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Target;
@@ -70,6 +71,11 @@ final class CachingWorld {
 
     private void committed(Commit commit) {
         exclusion.committed(commit);
+        if (commit.applied().results().stream()
+                .anyMatch(result ->
+                        result instanceof Result.Refused refused && refused.code() == ErrorCode.RESOURCE_EXHAUSTED)) {
+            progress.sessionIsFull();
+        }
         commit.applied().pushes().forEach(push -> {
             if (push.result() instanceof Result.Granted granted && granted.caching() == Caching.RECALLED) {
                 tally.count(Seen.RECALLS);

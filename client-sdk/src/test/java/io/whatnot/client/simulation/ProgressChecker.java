@@ -29,12 +29,19 @@ final class ProgressChecker {
     private final List<Attempt> waiting = new ArrayList<>();
     private Map<Passing, Long> sinceNanos = Map.of();
 
+    private long repeatsUntilNanos;
+
     ProgressChecker(CachingWorld world) {
         this.world = world;
     }
 
     List<Attempt> waiting() {
         return waiting;
+    }
+
+    /** A full session has refused a request. Its client repeats it a few times, which can take longer than a recall. */
+    void sessionIsFull() {
+        repeatsUntilNanos = world.nanos() + 200 * MILLI;
     }
 
     /** To be called often, and whenever a use has begun. */
@@ -62,7 +69,9 @@ final class ProgressChecker {
         List<Passing> passing = new ArrayList<>();
         for (Attempt request : waiting) {
             if (!blocked.contains(request)) {
-                passing.add(new Passing(GRANTED, request));
+                if (world.nanos() >= repeatsUntilNanos) {
+                    passing.add(new Passing(GRANTED, request));
+                }
             } else if (isInACircle(request, waiting, uses)) {
                 passing.add(new Passing(BROKEN, request));
             }

@@ -6,6 +6,7 @@ import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.client.simulation.Tally.Seen;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.Mode;
 import io.whatnot.core.model.Target;
 import java.util.List;
 import java.util.Set;
@@ -57,7 +58,8 @@ final class RefusalChecker {
             case RESOURCE_EXHAUSTED -> {
                 int targets = recent.stream()
                         .filter(other -> other.process == request.process)
-                        .mapToInt(other -> other.targets.size())
+                        .flatMap(other -> other.targets.stream())
+                        .mapToInt(target -> target.mode() == Mode.SHARED ? 2 : 1) // a shared use may need a copy
                         .sum();
                 require(targets > world.ownedMax, IDLE, words);
             }
