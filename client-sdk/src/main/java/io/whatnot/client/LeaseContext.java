@@ -17,10 +17,7 @@ import org.jspecify.annotations.Nullable;
  * answers. So a client that has lost its connection gives up the lease before the servers do, independent of its wall clock.
  */
 public interface LeaseContext extends AutoCloseable {
-    /**
-     * The id of the lease in the cluster. That of a shared, {@linkplain LeaseRequest#cached cached} lease can change when its owner
-     * waits for another lease.
-     */
+    /** The id of the lease in the cluster. */
     LeaseId id();
 
     /** The paths that it locks. */

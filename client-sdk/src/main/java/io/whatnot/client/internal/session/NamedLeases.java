@@ -38,6 +38,6 @@ public final class NamedLeases {
         if (lost == null && lease != null && !lease.isHeld()) {
             lost = lease.id();
         }
-        return number(lease == null ? how.leaseId() : lease.id());
+        return number(how.leaseId());
     }
 }

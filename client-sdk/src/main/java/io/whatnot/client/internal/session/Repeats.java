@@ -3,13 +3,11 @@ package io.whatnot.client.internal.session;
 import io.whatnot.client.internal.base.Backoff;
 import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.RestartableTimer;
-import io.whatnot.core.model.Blocker;
-import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Result.Detail;
 import io.whatnot.core.model.Result.Refused;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,12 +48,12 @@ public final class Repeats {
         if (refused.code() == ErrorCode.RESOURCE_EXHAUSTED) {
             return ++forRoom <= FOR_ROOM_MAX && uses.makeRoom() && repeat();
         }
-        List<Blocker> blockers = refused.detail() instanceof Detail.Blocked blocked ? blocked.blockers() : List.of();
-        if (blockers.isEmpty() || blockers.stream().anyMatch(by -> by.caching() == Caching.NONE)) {
+        if (!LeaseCommand.mayPassAfterRecall(refused)) {
             return false;
         }
-        if (!blockers.get(0).id().equals(lastBlocker)) { // a transaction meets its blockers one by one
-            lastBlocker = blockers.get(0).id();
+        LeaseId first = ((Detail.Blocked) refused.detail()).blockers().get(0).id();
+        if (!first.equals(lastBlocker)) { // the last recall has worked
+            lastBlocker = first;
             inVain = 0;
         }
         return repeat();
