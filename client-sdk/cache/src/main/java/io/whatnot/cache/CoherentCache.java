@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Keys map to 256 stripes, by the hash of their {@linkplain KeyText text}. A process serves an entry only while it holds a cached,
  * shared lease on its stripe. Without the lease, a read calls the loader and stores nothing, so reads need no cluster. Writes do.
- * Neither keys nor values go to the cluster. Null is a value like any other. Safe for any number of threads.
+ * Neither keys nor values go to the cluster. A key must not change after it was used, as in any map. Null is a value like any other. Safe for any number of threads.
  *
  * @param <K> the type of keys
  * @param <V> the type of values
@@ -49,7 +49,7 @@ public interface CoherentCache<K, V extends @Nullable Object> {
 
     /**
      * Returns the value, from this loader if necessary. The loader runs in the calling thread, and may use the cache. Threads that
-     * miss the same key share a load. The loader's exceptions reach its caller, checked ones in a {@link
+     * miss the same key share a load, so a loader must not wait for another thread that reads its key. The loader's exceptions reach its caller, checked ones in a {@link
      * java.util.concurrent.CompletionException}. No failure of the cluster does.
      *
      * @throws IllegalArgumentException if the key has no {@linkplain KeyText text}

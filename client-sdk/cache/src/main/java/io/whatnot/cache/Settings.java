@@ -32,21 +32,25 @@ final class Settings {
     }
 
     void expireAfterWrite(Duration time) {
+        Objects.requireNonNull(time, "expireAfterWrite is null");
         require(!time.isNegative(), "expireAfterWrite", time, "0 or more");
         expireAfterWrite = time;
     }
 
     void expireAfterAccess(Duration time) {
+        Objects.requireNonNull(time, "expireAfterAccess is null");
         require(!time.isNegative(), "expireAfterAccess", time, "0 or more");
         expireAfterAccess = time;
     }
 
     void readWait(Duration time) {
+        Objects.requireNonNull(time, "readWait is null");
         require(!time.isNegative() && time.compareTo(WAIT_MAX) <= 0, "readWait", time, "from 0 to a day");
         readWait = time;
     }
 
     void writeWait(Duration time) {
+        Objects.requireNonNull(time, "writeWait is null");
         boolean isInRange = time.compareTo(Duration.ofMillis(1)) >= 0 && time.compareTo(WAIT_MAX) <= 0;
         require(isInRange, "writeWait", time, "from 1 ms to a day");
         writeWait = time;

@@ -7,6 +7,7 @@ import io.whatnot.client.internal.coherence.KeyHash;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Value;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +27,19 @@ final class NotesTest extends Processes {
                         .text())
                 .matches("[0-9a-f]+ 3 1 2:475cb40a 3:475cb40a");
         assertThat(KeyHash.of("größe €")).isEqualTo(new KeyHash(0xea, 0x1762b930));
+    }
+
+    @Test
+    void notesThatTheClusterHasNoRoomForBeginAgain() throws Exception {
+        writerClient.admin().changeSettings(Map.of("valueBytesMax", 60L));
+
+        for (int write = 0; write < 10; write++) {
+            reader.get(KEY);
+            database.put(KEY, "version " + write);
+            writer.invalidate(KEY);
+            assertThat(reader.get(KEY)).isEqualTo("version " + write);
+        }
+        assertThat(reader.stats().droppedStripes()).isPositive();
     }
 
     @Test

@@ -39,7 +39,17 @@ sealed interface Written {
                 && List.of(codes).contains(refusal.code());
     }
 
-    /** Deletes the notes, so that each reader drops everything. */
+    /** Makes each reader drop the whole stripes of these notes. It needs no room in the cluster. */
+    private static CompletableFuture<Void> deleteNotes(Place place, String path) {
+        return place.namespace()
+                .transact()
+                .when(Compare.exists(path))
+                .then(Op.deleteRecursive(path))
+                .commitAsync()
+                .thenApply(done -> null);
+    }
+
+    /** All keys of the cache. */
     record AllKeys() implements Written {
         @Override
         public Target[] targets(Place place) {
@@ -48,11 +58,7 @@ sealed interface Written {
 
         @Override
         public Function<LeaseContext, CompletableFuture<?>> prepare(Place place) {
-            return lease -> place.namespace()
-                    .transact()
-                    .when(Compare.exists(place.allNotes()))
-                    .then(Op.deleteRecursive(place.allNotes()))
-                    .commitAsync();
+            return lease -> deleteNotes(place, place.allNotes());
         }
     }
 
@@ -101,6 +107,9 @@ sealed interface Written {
                     .putAsync(place.notes(stripe), after.value(), ifUnchanged)
                     .<Void>thenApply(put -> null)
                     .exceptionallyCompose(failure -> {
+                        if (hasCode(failure, ErrorCode.RESOURCE_EXHAUSTED)) {
+                            return deleteNotes(place, place.notes(stripe));
+                        }
                         if (!hasCode(
                                 failure,
                                 ErrorCode.CONDITION_FAILED,
