@@ -39,7 +39,7 @@ final class CachedLeaseTest extends CachingClients {
     @Test
     void aCachedLockSendsNothingTheSecondTime() {
         Lock lock = ns.cachedLock("/a");
-        lock.lock();
+        assertThat(lock.tryLock()).isTrue();
         lock.unlock();
         int before = commands();
         assertThat(lock.tryLock()).isTrue();
