@@ -71,7 +71,7 @@ compiler_limits() {
   esac
 }
 
-# huge_pages ROOT [OPTIONS]: huge pages win back the speed that compiler_limits costs a warm node. Prints the flag only if Linux gives them
+# huge_pages ROOT [OPTIONS]: huge pages win back some of the speed that compiler_limits costs a warm node. Prints the flag only if Linux gives them
 # on request: without them Java would warn. ROOT is the folder with /sys.
 huge_pages() {
   case "${2:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}" in

@@ -14,6 +14,8 @@ import java.util.regex.Pattern;
 /** Finds the main jar of each Maven module in a built checkout. */
 final class Jars {
     private static final Pattern MODULE = Pattern.compile("<module>(.+?)</module>");
+    /** Their modules are not shipped. */
+    private static final Pattern PROFILES = Pattern.compile("<profiles>.*</profiles>", Pattern.DOTALL);
 
     private Jars() {}
 
@@ -25,7 +27,8 @@ final class Jars {
     static List<Path> of(Path checkout) {
         try {
             List<Path> jars = new ArrayList<>();
-            Matcher modules = MODULE.matcher(Files.readString(checkout.resolve("pom.xml")));
+            String pom = Files.readString(checkout.resolve("pom.xml"));
+            Matcher modules = MODULE.matcher(PROFILES.matcher(pom).replaceAll(""));
             while (modules.find()) {
                 Path module = checkout.resolve(modules.group(1));
                 if (!Files.readString(module.resolve("pom.xml")).contains("<packaging>pom</packaging>")) {

@@ -41,15 +41,27 @@ final class Rounds {
         Map<Cell, List<Double>> figures = new LinkedHashMap<>();
         cells.forEach(cell -> figures.put(cell, new ArrayList<>()));
         round(Request.PREPARE, figures);
+        end += warmUpNewCode(figures);
         long warmUpEnd = end - (long) ((end - System.nanoTime()) * (1 - WARM_UP_SHARE));
         repeat(Request.WARM_UP, figures, options.quick() ? 1 : WARM_UP_ROUNDS_MIN, warmUpEnd);
         repeat(Request.TURN, figures, options.quick() ? 2 : ROUNDS_MIN, end);
         for (Cell cell : cells) {
             if (system(cell).isAlive()) {
-                ask(Request.FINISH, cell, figures);
+                ask(Request.FINISH, cell, TURN, figures);
             }
         }
         return figures;
+    }
+
+    /** Returns how long it has taken. */
+    private long warmUpNewCode(Map<Cell, List<Double>> figures) throws InterruptedException {
+        long start = System.nanoTime();
+        for (Cell cell : List.copyOf(figures.keySet())) {
+            if (!cell.row().warmUp().isZero()) {
+                ask(Request.WARM_UP, cell, cell.row().warmUp(), figures);
+            }
+        }
+        return System.nanoTime() - start;
     }
 
     /** How many cores the other systems have used during the turns that count. */
@@ -69,15 +81,16 @@ final class Rounds {
 
     private void round(Request request, Map<Cell, List<Double>> figures) throws InterruptedException {
         for (Cell cell : List.copyOf(figures.keySet())) {
-            ask(request, cell, figures);
+            ask(request, cell, TURN, figures);
         }
     }
 
-    private void ask(Request request, Cell cell, Map<Cell, List<Double>> figures) throws InterruptedException {
+    private void ask(Request request, Cell cell, Duration length, Map<Cell, List<Double>> figures)
+            throws InterruptedException {
         Duration idleBefore = cpuOfOthers(cell);
         long start = System.nanoTime();
         try {
-            double figure = system(cell).ask(request, cell.row(), options.time(TURN));
+            double figure = system(cell).ask(request, cell.row(), options.time(length));
             if (request == Request.TURN) {
                 Objects.requireNonNull(figures.get(cell)).add(figure);
                 counted = counted.plusNanos(System.nanoTime() - start);

@@ -8,6 +8,7 @@ import static io.whatnot.compare.Contender.REDISSON;
 import static io.whatnot.compare.Contender.WHATNOT;
 import static io.whatnot.compare.Contender.ZOOKEEPER;
 
+import java.time.Duration;
 import java.util.List;
 
 /** The rows of the table, in its order, with the systems that have such a thing. {@link ClientMain} has the load of each. */
@@ -49,5 +50,16 @@ enum Row {
         this.title = title;
         this.workers = workers;
         this.contenders = List.of(contenders);
+    }
+
+    /** A load before the rounds, for rows with code that no earlier row has run. Without it they measure Java's compiler. */
+    Duration warmUp() {
+        return Duration.ofSeconds(
+                switch (this) {
+                    case OWN_PATHS_CACHED -> 40;
+                    case UPDATE -> 15;
+                    case HAND_OVERS -> 6;
+                    default -> 0;
+                });
     }
 }
