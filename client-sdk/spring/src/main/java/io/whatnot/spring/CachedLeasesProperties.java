@@ -11,7 +11,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param idleMax How many unused cached leases the client keeps, counted by their targets: 0 to 10000.
  * @param idleTime How long the client keeps a cached lease after its last use: 100ms to 24h.
  */
-@ConfigurationProperties("whatnot.cached-leases")
+@ConfigurationProperties(prefix = "whatnot.cached-leases", ignoreUnknownFields = false)
 record CachedLeasesProperties(
         @DefaultValue("5000") int idleMax,
         @DefaultValue("1m") Duration idleTime) {

@@ -124,6 +124,13 @@ final class CachePropertiesTest {
     }
 
     @Test
+    void aMisspeltBoundOfCachedLeasesStopsTheStart() {
+        enabled.withPropertyValues("whatnot.cached-leases.idle-mx=5")
+                .run(context -> assertThat(context.getStartupFailure())
+                        .hasStackTraceContaining("[whatnot.cached-leases.idle-mx] were left unbound"));
+    }
+
+    @Test
     @Tag("thorough")
     void aMissingNamespaceOrModuleStopsTheStart() {
         application
