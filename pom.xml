@@ -33,6 +33,7 @@
     <module>client-sdk/cli</module>
     <module>client-sdk/samples</module>
     <module>client-sdk/api-check</module>
+    <module>raft-node/system-tests</module>
     <module>conf/package</module>
   </modules>
 
@@ -45,7 +46,10 @@
     <bolt.version>1.6.12</bolt.version>
     <hessian.version>3.5.6</hessian.version>
     <rocksdb.version>11.8.1</rocksdb.version>
-    <grpc.generator.version>1.83.1</grpc.generator.version>
+    <!-- Generated code needs a library that is no older than its generator, and an application's BOM chooses the library.
+         So these are the oldest versions that Whatnot supports. client-sdk/samples/check runs with them. -->
+    <protobuf.oldest.version>3.25.9</protobuf.oldest.version>
+    <grpc.oldest.version>1.80.0</grpc.oldest.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <snakeyaml.version>3.2</snakeyaml.version>
@@ -187,6 +191,27 @@
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>3.10.3</version>
+          <configuration>
+            <protocVersion>${protobuf.oldest.version}</protocVersion>
+            <binaryMavenPlugins>
+              <binaryMavenPlugin>
+                <groupId>io.grpc</groupId>
+                <artifactId>protoc-gen-grpc-java</artifactId>
+                <version>${grpc.oldest.version}</version>
+                <options>@generated=omit</options>
+              </binaryMavenPlugin>
+            </binaryMavenPlugins>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <configuration>
+            <java>
+              <palantirJavaFormat><version>${palantir.version}</version></palantirJavaFormat>
+              <removeUnusedImports/>
+            </java>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
@@ -254,22 +279,10 @@
             <configuration>
               <includeScope>test</includeScope>
               <outputFile>${project.build.directory}/test-class-path</outputFile>
+              <!-- Its time tells the scripts when the tests were compiled. -->
+              <regenerateFile>true</regenerateFile>
             </configuration>
           </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
-        <configuration>
-          <java>
-            <palantirJavaFormat><version>${palantir.version}</version></palantirJavaFormat>
-            <removeUnusedImports/>
-          </java>
-        </configuration>
-        <executions>
-          <execution><goals><goal>check</goal></goals><phase>validate</phase></execution>
         </executions>
       </plugin>
     </plugins>
@@ -290,10 +303,38 @@
       </properties>
     </profile>
     <profile>
-      <!-- Whoever builds without tests does not wait for these checks either. They take longer than the compiler. -->
-      <id>static-analysis</id>
-      <activation><property><name>!skipTests</name></property></activation>
+      <!-- The format, Error Prone and NullAway, for scripts/lint. They take longer than the compiler. -->
+      <id>lint</id>
       <build>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution><goals><goal>check</goal></goals><phase>validate</phase></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- Error Prone sees only what is compiled. So Maven must forget what it has compiled without it. -->
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>compile-everything</id>
+                <phase>initialize</phase>
+                <goals><goal>clean</goal></goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes><include>classes/**/*.class</include><include>test-classes/**/*.class</include></includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
         <pluginManagement>
           <plugins>
             <plugin>

@@ -39,7 +39,7 @@ build() {
   echo "To see the progress: tail -f $log" >&2
   mkdir -p "$root/target"
   touch "$stamp.started" # what is edited from now on may be missing in this build
-  if ! (cd "$root" && ./mvnw -B -ntp -DskipTests -Dspotless.check.skip "$@") >"$log" 2>&1; then
+  if ! (cd "$root" && ./mvnw -B -ntp -DskipTests "$@") >"$log" 2>&1; then
     tail -n 40 "$log" >&2
     die "The build failed; the whole log is $log"
   fi
@@ -48,7 +48,7 @@ build() {
 
 # maven_without_compiling ARGUMENT...: runs Maven on a checkout that is built and up to date.
 maven_without_compiling() {
-  (cd "$root" && ./mvnw -B -ntp -Dspotless.check.skip -Denforcer.skip -Dprotobuf.skip -Dmaven.main.skip -Dmaven.resources.skip \
+  (cd "$root" && ./mvnw -B -ntp -Denforcer.skip -Dprotobuf.skip -Dmaven.main.skip -Dmaven.resources.skip \
     -Dmaven.compiler.useIncrementalCompilation=false "$@")
 }
 
@@ -74,15 +74,15 @@ build_programs() {
   ! is_there || return 0 # another process has built them while we waited
   # Delete old versions. Don't overwrite jars: running nodes still have them open.
   rm -rf "$root"/raft-node/target/{lib,*.jar} "$root"/client-sdk/{cli,samples}/target/{lib,*.jar}
-  build built package -pl '!conf/package,!client-sdk/api-check' # they take long, and contain no program
+  build built package -pl '!conf/package,!client-sdk/api-check,!raft-node/system-tests' # they take long, and contain no program
 }
 
-# test_nodes MAVEN_OPTION...: runs the selected tests of raft-node, whatever their tags. Fails if the options select none.
+# test_nodes MAVEN_OPTION...: runs the selected system tests, whatever their tags. Fails if the options select none.
 test_nodes() {
   local log=$root/target/test-nodes.log
   is_there || alone build_programs
   mkdir -p "$root/target"
-  maven_without_compiling -pl raft-node -am -Dtests.excluded=none -Dsurefire.failIfNoSpecifiedTests=false "$@" test | tee "$log"
+  maven_without_compiling -pl raft-node/system-tests -am -Dtests.excluded=none -Dsurefire.failIfNoSpecifiedTests=false "$@" test | tee "$log"
   grep -q 'Tests run: [1-9]' "$log" || die "No test matches these options: $*"
 }
 
@@ -100,10 +100,11 @@ ensure_tests_built() {
   is_packaged core client-sdk || is_built tests-built core client-sdk || alone build tests-built -pl client-sdk -am package
 }
 
-# The same for the tests of nodes.
-ensure_fault_tests_built() {
-  is_packaged core raft-node client-sdk || is_built fault-tests-built core raft-node client-sdk ||
-    alone build fault-tests-built -pl raft-node -am test-compile
+# The same for the tests of nodes and of whole clusters.
+ensure_system_tests_built() {
+  is_built system-tests-built core raft-node client-sdk ||
+    { is_packaged core raft-node client-sdk && is_built ../raft-node/system-tests/target/test-class-path core raft-node client-sdk; } ||
+    alone build system-tests-built -pl raft-node/system-tests -am test-compile
 }
 
 # prepare_measurement NAME: builds the load generators, and creates the folder $work in target. The cluster in it, the generator and the folder end with the script.
@@ -213,8 +214,8 @@ ensure_class_data() {
   fi
 }
 
-fault_class_path() {
-  echo "$root/raft-node/target/test-classes:$root/raft-node/target/classes:$(cat "$root/raft-node/target/test-class-path")"
+system_tests_class_path() {
+  echo "$root/raft-node/system-tests/target/test-classes:$(cat "$root/raft-node/system-tests/target/test-class-path")"
 }
 
 simulation_class_path() {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Input and output that need no cluster. {@link TransferCommandsTest} has the files that do. */
+/** Input and output that need no cluster. {@code TransferCommandsTest} has the files that do. */
 final class UserInputTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")

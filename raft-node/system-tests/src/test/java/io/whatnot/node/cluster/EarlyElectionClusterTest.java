@@ -1,0 +1,133 @@
+package io.whatnot.node.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
+import com.google.protobuf.Message;
+import io.whatnot.client.LeaseContext;
+import io.whatnot.client.NamespaceManager;
+import io.whatnot.core.model.Value;
+import io.whatnot.node.raft.transport.PeerIds;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The election time-out is longer than any test here waits, so only closed connections can cause an election. */
+@Tag("thorough")
+final class EarlyElectionClusterTest {
+    private static final int ELECTION_MILLIS = 600_000;
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aCrashedLeaderIsReplacedInTheNextTermAndLocksAreKept(int leader, @TempDir Path folder) throws Exception {
+        try (TestCluster cluster = TestCluster.of(folder, 3)) {
+            start(cluster, leader);
+            try (NamespaceManager client = patient().connect(cluster.endpoints());
+                    NamespaceManager pinned =
+                            patient().followLeader(false).connect(cluster.endpoint((leader + 1) % 3));
+                    LeaseContext lease = client.namespace("app").lease("/held").acquire()) {
+                long term = cluster.node(leader).status().getTerm();
+
+                crash(cluster, leader);
+
+                client.namespace("app").put("/a", Value.of("by the new leader"));
+                pinned.namespace("app").put("/b", Value.of("through a former follower"));
+                assertThat(cluster.node(cluster.awaitLeader()).status().getTerm())
+                        .isEqualTo(term + 1);
+                assertThat(lease.isHeld()).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void aHealthyLeaderKeepsItsTermWhenTheConnectionsToItsFollowersAreReset(@TempDir Path folder) throws Exception {
+        try (SwallowingRelay relay = new SwallowingRelay();
+                TestCluster cluster = TestCluster.of(folder, 3)) {
+            cluster.behind(relay);
+            start(cluster, 0);
+            long term = cluster.node(0).status().getTerm();
+            int accepted = relay.accepted();
+
+            relay.reset(cluster.raft(1));
+            relay.reset(cluster.raft(2));
+
+            await().atMost(PATIENCE).until(() -> relay.accepted() > accepted);
+            await().during(Duration.ofSeconds(2))
+                    .atMost(PATIENCE)
+                    .until(() -> cluster.running().stream()
+                            .allMatch(node -> node.status().getTerm() == term
+                                    && node.status().getLeader().getEndpoint().equals(cluster.endpoint(0))));
+        }
+    }
+
+    @Test
+    void oneFollowerThatIsCutOffFromTheLeaderDoesNotDeposeIt(@TempDir Path folder) throws Exception {
+        try (SwallowingRelay relay = new SwallowingRelay();
+                TestCluster cluster = TestCluster.of(folder, 3)) {
+            cluster.behind(relay);
+            start(cluster, 0);
+            long term = cluster.node(0).status().getTerm();
+
+            relay.refuse(cluster.raft(0)); // the leader's own connections stay
+            relay.refuse(cluster.raft(1));
+
+            await().atMost(PATIENCE)
+                    .until(() -> cluster.node(1).status().getRole().equals("electing"));
+            await().during(Duration.ofSeconds(2))
+                    .atMost(PATIENCE)
+                    .until(() -> cluster.running().stream()
+                            .allMatch(node -> node.status().getTerm() == term));
+            assertThat(cluster.node(0).status().getRole()).isEqualTo("leader");
+        }
+    }
+
+    private static NamespaceManager.Builder patient() {
+        return NamespaceManager.builder().requestTimeout(PATIENCE).sessionTtl(PATIENCE.multipliedBy(2));
+    }
+
+    /** Starts all nodes, and tells one to stand, as a leader does that hands over. */
+    @SuppressWarnings("NullAway") // the closure sends nothing, so it needs no context
+    private static void start(TestCluster cluster, int leader) throws IOException {
+        cluster.electionTimeout(ELECTION_MILLIS);
+        for (int i = 0; i < cluster.size(); i++) {
+            cluster.start(i);
+        }
+        await().atMost(PATIENCE)
+                .until(() -> cluster.running().stream()
+                        .allMatch(node -> node.status().getRole().equals("electing")));
+        TimeoutNowRequest request = TimeoutNowRequest.newBuilder()
+                .setGroupId("test")
+                .setServerId(cluster.raft(leader))
+                .setPeerId(cluster.raft(leader))
+                .setTerm(cluster.node(leader).status().getTerm())
+                .build();
+        jraft(cluster, leader).handleTimeoutNowRequest(request, new RpcRequestClosure(null) {
+            @Override
+            public void sendResponse(Message response) {}
+        });
+        assertThat(cluster.awaitLeader()).isEqualTo(leader);
+    }
+
+    /** Stops a node that can send nothing any more, so that it does not hand over. */
+    private static void crash(TestCluster cluster, int node) {
+        ((AbstractClientService) jraft(cluster, node).getRpcService())
+                .getRpcClient()
+                .shutdown();
+        cluster.stop(node);
+    }
+
+    private static NodeImpl jraft(TestCluster cluster, int node) {
+        return (NodeImpl) NodeManager.getInstance().get("test", PeerIds.of(cluster.raft(node)));
+    }
+}

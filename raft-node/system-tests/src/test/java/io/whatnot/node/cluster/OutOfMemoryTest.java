@@ -1,0 +1,70 @@
+package io.whatnot.node.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.whatnot.core.testing.FreePorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node that was started without any flags for it ends when it runs out of memory, though a library catches the error. */
+@Timeout(180)
+final class OutOfMemoryTest {
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    private Path folder;
+
+    /** A node beside a thread that fills the heap, and goes on when that fails, as JRaft's timers do. */
+    public static final class NodeThatSwallowsTheError {
+        private static final int PIECE_BYTES = 64 << 10;
+
+        private NodeThatSwallowsTheError() {}
+
+        public static void main(String[] arguments) throws InterruptedException {
+            Thread filler = new Thread(NodeThatSwallowsTheError::fill, "filler");
+            filler.setDaemon(true);
+            filler.start();
+            NodeProcess.main(arguments);
+        }
+
+        private static void fill() {
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> Thread.getAllStackTraces().keySet().stream()
+                            .anyMatch(thread -> thread.getName().startsWith("whatnot-ticker")));
+            List<byte[]> pieces = new ArrayList<>();
+            try {
+                while (!Thread.currentThread().isInterrupted()) {
+                    pieces.add(new byte[PIECE_BYTES]);
+                }
+            } catch (OutOfMemoryError caught) {
+                int count = pieces.size();
+                pieces.clear();
+                System.out.println("the error was caught after " + count + " pieces, and their memory is free again");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UseSerialGC", "UseG1GC", "UseParallelGC"})
+    void theProcessEndsThoughTheErrorWasCaught(String collector) throws Exception {
+        List<String> endpoints = FreePorts.endpoints(2);
+        List<String> flags = List.of("-XX:-UseSerialGC", "-XX:+" + collector, "-Xmx100m");
+        List<String> arguments = List.of(
+                "--cluster=test",
+                "--node=n1",
+                "--data=" + folder.resolve("n1"),
+                "--nodes=n1=" + String.join("/", endpoints));
+        try (NodeProcess node =
+                NodeProcess.start(folder.resolve("n1.log"), NodeThatSwallowsTheError.class, flags, arguments)) {
+            await().atMost(Duration.ofSeconds(60)).until(() -> !node.isAlive());
+            assertThat(node.awaitExit()).as("exit code").isEqualTo(3);
+            assertThat(node.output()).contains("The node's heap is full");
+        }
+    }
+}
