@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Value;
 import java.time.Duration;
@@ -76,6 +77,55 @@ final class CachedLeaseChangesTest extends CachingClients {
         assertThat(ns.transact().when(Compare.held(open)).commitAsync().join().succeeded())
                 .isTrue();
         assertThat(ns.putAsync("/a", X, Put.with().lease(open.id()))).isCompleted();
+    }
+
+    private static LeaseId copyOfId(LeaseContext use) {
+        return new LeaseId(use.id().session(), use.id().sequence());
+    }
+
+    @Test
+    void anEqualIdNamesTheOpenUse() throws Exception {
+        for (int round = 0; round < 3; round++) {
+            try (LeaseContext use = ns.lease("/a").cached().acquire()) {
+                ns.put("/a", X, Put.with().lease(copyOfId(use)));
+                assertThat(ns.transact()
+                                .when(Compare.held(copyOfId(use)))
+                                .commit()
+                                .succeeded())
+                        .isTrue();
+                assertThat(caching(use)).isEqualTo(Caching.CACHED);
+            }
+        }
+    }
+
+    @Test
+    void anEqualIdAlsoWorksForAnotherOwnerAndEndsWithItsUse() throws Exception {
+        idle(ns.lease("/a"));
+        LeaseId last = null;
+        for (int round = 0; round < 3; round++) {
+            try (LeaseContext use = ns.lease("/a").cached().acquire()) {
+                assertThat(ns.putAsync("/a", X, Put.with().lease(copyOfId(use))))
+                        .isCompleted();
+                if (last != null) {
+                    assertRefused(ns.putAsync("/a", X, Put.with().lease(last)), ErrorCode.STALE_TOKEN);
+                }
+                last = copyOfId(use);
+            }
+        }
+    }
+
+    @Test
+    void theIdOfAClosedUseIsNotTakenForThatOfTheNextOne() throws Exception {
+        LeaseContext closed = ns.lease("/a").cached().acquire();
+        LeaseId own = closed.id();
+        LeaseId copy = copyOfId(closed);
+        closed.close();
+        assertRefused(ns.putAsync("/a", X, Put.with().lease(copy)), ErrorCode.STALE_TOKEN);
+
+        assertThat(ns.lease("/a").cached().acquire().id()).isEqualTo(own);
+        assertThat(ns.transact().when(Compare.held(own)).commit().succeeded()).isFalse();
+        assertThat(failureOf(ns.putAsync("/a", X, Put.with().lease(copy))))
+                .hasMessageContainingAll("STALE_TOKEN", "may be from a use that has ended", "name the LeaseContext");
     }
 
     @Test

@@ -21,6 +21,8 @@ final class CachedLease implements ClientLease.Observer, LeaseStamp {
     final ClientLease held;
     /** Whether several owners may use it at once. */
     final boolean isShared;
+
+    final EndedIds endedIds = new EndedIds();
     /** How many sweeps have found it idle. */
     int idleSweeps;
 

@@ -39,6 +39,8 @@ final class LeaseUse extends HeldLease {
     /** Equal to the lease's id, but an object of its own. So a change that names only the id still names one use. */
     private final LeaseId id;
 
+    private volatile boolean hasShownId;
+
     private volatile State state = State.OPEN;
     private volatile LossReason reason = LossReason.UNPROVEN;
     private Visibility visibility;
@@ -75,7 +77,19 @@ final class LeaseUse extends HeldLease {
 
     @Override
     public LeaseId id() {
+        if (!hasShownId) {
+            hasShownId = true;
+            if (state == State.CLOSED || state == State.LOST) {
+                context.lock().run(() -> lease.endedIds.add(id));
+            }
+        }
         return id;
+    }
+
+    /** Whether this is the very object that {@link #id} returns. */
+    @SuppressWarnings("ReferenceEquality") // all uses of a lease have equal ids
+    boolean hasHandedOut(LeaseId object) {
+        return id == object;
     }
 
     @Override
@@ -262,6 +276,9 @@ final class LeaseUse extends HeldLease {
     }
 
     private void leaveOwner() {
+        if (hasShownId) {
+            lease.endedIds.add(id);
+        }
         owner.remove(this);
         if (copy != null) {
             copy.release();

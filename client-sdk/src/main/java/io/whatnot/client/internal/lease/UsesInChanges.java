@@ -42,15 +42,16 @@ final class UsesInChanges implements Uses {
         if (cached.isEmpty()) {
             return new Change(owner, command, List.of(), List.of());
         }
+        OwnerState sender = cached.owners.find(owner);
         List<LeaseUse> relied = new ArrayList<>(1);
         for (LeaseId id : leases.ids()) {
             CachedLease lease = cached.find(id);
             if (lease != null) {
-                relied.add(named(lease, id));
+                relied.add(named(lease, id, sender));
             }
         }
-        Command sent = command instanceof Transaction transaction ? withComparedUses(transaction, relied) : command;
-        OwnerState sender = cached.owners.find(owner);
+        Command sent =
+                command instanceof Transaction transaction ? withComparedUses(transaction, sender, relied) : command;
         LeaseUse own = sender == null ? null : exclusiveUse(sender, command);
         if (own != null) {
             relied.add(own);
@@ -61,11 +62,17 @@ final class UsesInChanges implements Uses {
             addIfNotRevealed(sender, unknown);
         }
         relied.forEach(LeaseUse::callBegins);
-        return new Change(own == null ? owner : LeaseCommand.ownerOfCached(own.id()), sent, relied, unknown);
+        return new Change(
+                own == null
+                        ? owner
+                        : LeaseCommand.ownerOfCached(own.lease().held.id()),
+                sent,
+                relied,
+                unknown);
     }
 
-    private static LeaseUse named(CachedLease lease, LeaseId id) {
-        LeaseUse use = openUse(lease, id);
+    private static LeaseUse named(CachedLease lease, LeaseId id, @Nullable OwnerState sender) {
+        LeaseUse use = openUse(lease, id, sender);
         if (use == null) {
             throw new WhatnotException(
                     ErrorCode.STALE_TOKEN,
@@ -88,21 +95,45 @@ final class UsesInChanges implements Uses {
         return use;
     }
 
-    @SuppressWarnings("ReferenceEquality") // all uses of a lease have equal ids
-    private static @Nullable LeaseUse openUse(CachedLease lease, LeaseId id) {
-        return lease.uses().stream()
-                .filter(use -> use.id() == id && use.isOpen())
-                .findFirst()
-                .orElse(null);
+    /** The use that an id stands for; null if that has ended. The object that a use has handed out stands for that use. */
+    private static @Nullable LeaseUse openUse(CachedLease lease, LeaseId id, @Nullable OwnerState sender) {
+        for (LeaseUse use : lease.uses()) {
+            if (use.hasHandedOut(id)) {
+                return use.isOpen() ? use : null;
+            }
+        }
+        return lease.endedIds.contains(id) ? null : useOfACopy(lease, sender);
+    }
+
+    /** A copy of the id stands for the sender's own use, or else for the only use that it can have come from. */
+    private static @Nullable LeaseUse useOfACopy(CachedLease lease, @Nullable OwnerState sender) {
+        List<LeaseUse> open = lease.uses().stream().filter(LeaseUse::isOpen).toList();
+        for (LeaseUse use : open) {
+            if (use.owner == sender) {
+                return use;
+            }
+        }
+        if (open.isEmpty()) {
+            return null;
+        }
+        lease.retire(); // so the next use gets an id of its own
+        if (!lease.endedIds.isEmpty() || open.size() < lease.uses().size()) {
+            throw new WhatnotException(
+                    ErrorCode.STALE_TOKEN,
+                    Outcome.NOT_APPLIED,
+                    "the change names a copy of the id of cached lease " + lease.held.id() + ", which may be from a use"
+                            + " that has ended; name the LeaseContext or its id(), or make the change as its owner");
+        }
+        return open.get(0);
     }
 
     /** The cluster would say that a closed use is held. So its comparison gets an id that no lease has. */
-    private Transaction withComparedUses(Transaction asked, List<LeaseUse> relied) {
+    private Transaction withComparedUses(Transaction asked, @Nullable OwnerState sender, List<LeaseUse> relied) {
         List<Compare> compares = new ArrayList<>(asked.compares());
         for (int i = 0; i < compares.size(); i++) {
             if (compares.get(i) instanceof Compare.Held held) {
                 CachedLease lease = cached.find(held.lease());
-                LeaseUse use = lease == null ? null : openUse(lease, held.lease());
+                LeaseUse use = lease == null ? null : openUse(lease, held.lease(), sender);
                 if (use != null) {
                     relied.add(use);
                 } else if (lease != null) {
@@ -160,8 +191,8 @@ final class UsesInChanges implements Uses {
 
         private boolean isOfAnUnknownOwner(LeaseId lease, String label) {
             return unknown.stream()
-                    .anyMatch(use -> use.id().session() == lease.session()
-                            && (use.id().equals(lease) || use.owner.label.equals(label)));
+                    .anyMatch(use -> use.lease().held.id().session() == lease.session()
+                            && (use.lease().held.id().equals(lease) || use.owner.label.equals(label)));
         }
 
         @Override
