@@ -8,8 +8,10 @@ import io.whatnot.client.internal.Simulated;
 import io.whatnot.client.internal.base.ClientOptions;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.LeaseCommand;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -108,6 +110,80 @@ final class AdapterFaultsTest {
                 .isFalse();
         assertThat(within(2_000, () -> ns.semaphore("/p", 3).tryAcquire(1, Duration.ofSeconds(1))))
                 .isFalse();
+    }
+
+    private void recoverFor(long millis) {
+        cluster.forget();
+        cluster.reform(7, millis);
+        cluster.found(FeatureLevel.NEWEST);
+    }
+
+    @Test
+    void aWaitEndsWithFalseDuringARecovery() throws Exception {
+        recoverFor(60_000);
+        assertThat(within(2_000, () -> lock.tryLock(1, TimeUnit.SECONDS))).isFalse();
+        assertThat(within(11_000, () -> lock.tryLock(10, TimeUnit.SECONDS))).isFalse();
+        assertThat(within(2_000, () -> ns.semaphore("/p", 3).tryAcquire(1, Duration.ofSeconds(1))))
+                .isFalse();
+        assertThat(cluster.state().isRecovering()).isTrue();
+    }
+
+    @Test
+    void aTryWaitsForTheEndOfAShortRecovery() throws Exception {
+        recoverFor(2_000);
+        assertThat(within(4_900, lock::tryLock)).isTrue();
+    }
+
+    @Test
+    void aWaitThatOutlastsARecoveryGetsTheLock() throws Exception {
+        recoverFor(16_000);
+        assertThat(within(30_000, () -> lock.tryLock(1, TimeUnit.MINUTES))).isTrue();
+    }
+
+    @Test
+    void aWaitThatWasQueuedBeforeARecoveryEndsInTime() {
+        cluster.await(cluster.client().namespace("shop").lease("/a").acquireAsync());
+        CompletableFuture<LeaseContext> wait =
+                ns.lease("/a").waitTimeout(Duration.ofSeconds(8)).acquireAsync();
+        assertThat(cluster.state().locks().waitingCount()).isOne();
+        recoverFor(60_000);
+
+        cluster.clock.passMillis(7_900);
+        assertThat(wait).isNotDone();
+        cluster.clock.passMillis(1_100);
+        assertThat(wait).isCompletedExceptionally();
+    }
+
+    @Test
+    void aWaitDoesNotBeginAgainWhenTheClusterAcceptsItLate() {
+        LeaseContext held =
+                cluster.await(cluster.client().namespace("shop").lease("/a").acquireAsync());
+        for (int attempt = 0; attempt < 8; attempt++) {
+            cluster.node("a:1")
+                    .next(
+                            FakeCall.of(LeaseCommand.Acquire.class),
+                            call -> call.refuse(ErrorCode.RECOVERING, "not yet"));
+        }
+        CompletableFuture<LeaseContext> late =
+                ns.lease("/a").waitTimeout(Duration.ofSeconds(6)).acquireAsync();
+
+        cluster.clock.passMillis(5_900);
+        assertThat(cluster.state().locks().waitingCount()).isOne();
+        cluster.clock.passMillis(700);
+
+        assertThatThrownBy(() -> late.getNow(held))
+                .cause()
+                .isInstanceOf(LockTimeoutException.class)
+                .hasMessageContaining("holds /a");
+        assertThat(cluster.state().locks().waitingCount()).isZero();
+    }
+
+    @Test
+    void aWaitFailsWhenItsClientIsClosed() {
+        NamespaceManager closed = cluster.client();
+        Lock ofClosed = closed.namespace("shop").lock("/a");
+        closed.close();
+        assertThatThrownBy(() -> ofClosed.tryLock(1, TimeUnit.NANOSECONDS)).isInstanceOf(ClientClosedException.class);
     }
 
     @Test

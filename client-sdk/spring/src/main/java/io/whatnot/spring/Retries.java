@@ -1,8 +1,8 @@
 package io.whatnot.spring;
 
+import io.whatnot.client.ClientClosedException;
 import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
-import io.whatnot.client.internal.base.Errors;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +54,7 @@ final class Retries {
     private static boolean isPassing(WhatnotException e) {
         return switch (e.code()) {
             case LOCKED, TIMEOUT, SESSION_EXPIRED, RECOVERING, RATE_LIMITED -> true;
-            case UNAVAILABLE -> !e.explanation().equals(Errors.CLOSED);
+            case UNAVAILABLE -> !(e instanceof ClientClosedException);
             default -> e.outcome() == Outcome.UNKNOWN;
         };
     }

@@ -173,9 +173,8 @@ public final class ClientManager implements NamespaceManager {
     public Health health() {
         String waiting = waitsFor.get();
         return new Health(lock.get(() -> Optional.ofNullable(keeper.problem())
-                .map(problem -> waiting.isEmpty() || problem.equals(Errors.CLOSED)
-                        ? problem
-                        : "this instance has no cluster: " + waiting)
+                .map(problem ->
+                        waiting.isEmpty() || keeper.isClosed() ? problem : "this instance has no cluster: " + waiting)
                 .or(() -> Optional.ofNullable(context.problems().summary()))));
     }
 

@@ -1,5 +1,6 @@
 package io.whatnot.client.internal.base;
 
+import io.whatnot.client.ClientClosedException;
 import io.whatnot.client.DeadlockException;
 import io.whatnot.client.LeaseLostException;
 import io.whatnot.client.LockTimeoutException;
@@ -20,14 +21,14 @@ import java.util.function.Consumer;
 
 /** Converts refusals to exceptions. */
 public final class Errors {
-    /** The message for requests that are pending when the client closes, or are made afterwards. */
+    /** The text for other things than requests that end because the client closes. */
     public static final String CLOSED = "this client is closed";
 
     private Errors() {}
 
     /** Returns the failure of a request that is made after the client was closed. */
     public static WhatnotException closed() {
-        return new WhatnotException(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, CLOSED);
+        return new ClientClosedException(Outcome.NOT_APPLIED);
     }
 
     /** Returns the failure of a request whose answer has the wrong type. */

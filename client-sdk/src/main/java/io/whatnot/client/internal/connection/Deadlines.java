@@ -1,26 +1,34 @@
 package io.whatnot.client.internal.connection;
 
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.Result.Refused;
+import org.jspecify.annotations.Nullable;
+
 /**
  * When a call fails, by the client's monotonic clock.
  *
  * @param nanos in any case
  * @param unservedNanos if no reachable node knows a leader
  * @param limitedNanos if a rate limit holds it back
+ * @param putOffNanos if the cluster puts it off for any other reason, such as a recovery
  */
-public record Deadlines(long nanos, long unservedNanos, long limitedNanos) {
-    private static final long NEVER = Long.MAX_VALUE;
+public record Deadlines(long nanos, long unservedNanos, long limitedNanos, long putOffNanos) {
+    /** For a deadline that a call does not have. */
+    public static final long NEVER = Long.MAX_VALUE;
 
     /** For a call that never times out. */
     public static final Deadlines NONE = at(NEVER);
 
     public static Deadlines at(long nanos) {
-        return new Deadlines(nanos, NEVER, NEVER);
+        return new Deadlines(nanos, NEVER, NEVER, NEVER);
     }
 
-    boolean havePassed(long nowNanos, boolean isServed, boolean isLimited) {
+    /** Whether the call must fail. The refusal is the last one after which it was sent again, if any. */
+    boolean havePassed(long nowNanos, boolean isServed, @Nullable Refused refusal) {
         return hasPassed(nanos, nowNanos)
                 || (!isServed && hasPassed(unservedNanos, nowNanos))
-                || (isLimited && hasPassed(limitedNanos, nowNanos));
+                || (refusal != null
+                        && hasPassed(refusal.code() == ErrorCode.RATE_LIMITED ? limitedNanos : putOffNanos, nowNanos));
     }
 
     private static boolean hasPassed(long deadlineNanos, long nowNanos) {

@@ -1,5 +1,6 @@
 package io.whatnot.client.internal.connection;
 
+import io.whatnot.client.ClientClosedException;
 import io.whatnot.client.Consistency;
 import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
@@ -317,8 +318,7 @@ public final class RequestSender {
         long now = context.nanoTime();
         boolean isServed = connections.isServed();
         for (PendingCall call : calls()) {
-            if (!call.givenUp
-                    && call.deadlines.havePassed(now, isServed, call.wasRefusedWith(ErrorCode.RATE_LIMITED))) {
+            if (!call.givenUp && call.deadlines.havePassed(now, isServed, call.lastRefusal)) {
                 giveUp(call, timeOut(call));
             }
         }
@@ -406,7 +406,7 @@ public final class RequestSender {
         closed = true;
         for (PendingCall call : calls()) {
             if (call.state != State.DONE) {
-                abort(call, new WhatnotException(ErrorCode.UNAVAILABLE, call.outcome(), Errors.CLOSED));
+                abort(call, new ClientClosedException(call.outcome()));
             }
         }
         nextSweep.stop();

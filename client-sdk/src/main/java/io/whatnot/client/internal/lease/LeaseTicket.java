@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaseTicket implements CommandCall.Tracker {
     private static final long CHECK_MILLIS = 200;
-    /** A small margin, so that a short wait stays short when the cluster is unreachable. */
-    private static final long SHORT_WAIT_MARGIN_MILLIS = 500;
+    /** How long after the end of a wait the client still waits for the cluster to say so. */
+    private static final long WAIT_MARGIN_MILLIS = 500;
 
     /** Hears what becomes of the request, under the client lock. Hears nothing after {@link #takeBack}. */
     interface Receiver {
@@ -102,7 +102,9 @@ final class LeaseTicket implements CommandCall.Tracker {
     }
 
     private Deadlines deadlines(long unservedNanos) {
-        return new Deadlines(lastNanos(), unservedNanos, waitNanos);
+        // A request that does not wait for other clients still waits for the cluster.
+        return new Deadlines(
+                lastNanos(), unservedNanos, waitNanos, acquire.waitMillis() == 0 ? Deadlines.NEVER : overdueNanos());
     }
 
     /** When the client gives up in any case. */
@@ -114,7 +116,12 @@ final class LeaseTicket implements CommandCall.Tracker {
     private long unservedNanos() {
         boolean isShort = acquire.waitMillis() > 0
                 && acquire.waitMillis() < context.options().requestMillis();
-        return isShort ? waitNanos + TimeUnit.MILLISECONDS.toNanos(SHORT_WAIT_MARGIN_MILLIS) : lastNanos();
+        return isShort ? overdueNanos() : lastNanos();
+    }
+
+    /** When the client ends a wait that the cluster has not ended, because it has got the request late or its time stood still. */
+    private long overdueNanos() {
+        return waitNanos + TimeUnit.MILLISECONDS.toNanos(WAIT_MARGIN_MILLIS);
     }
 
     /** Registers the request under its sequence number, so that pushes for that number reach it. */
@@ -139,7 +146,8 @@ final class LeaseTicket implements CommandCall.Tracker {
     /** Asks what has become of a queued request, because a push may have been lost. */
     void askAgain() {
         if (state == State.QUEUED && call().isDone()) { // a pending call is resent anyway
-            keeper.sessions().repeat(call());
+            keeper.sessions()
+                    .repeat(call(), new Deadlines(Deadlines.NEVER, Deadlines.NEVER, Deadlines.NEVER, overdueNanos()));
         }
     }
 
@@ -148,7 +156,13 @@ final class LeaseTicket implements CommandCall.Tracker {
     @Override
     public void answered(Answered answer) {
         switch (state) {
-            case ASKING, QUEUED -> heard(answer.result());
+            case ASKING, QUEUED -> {
+                if (answer.result() instanceof Result.Queued position && context.nanoTime() - overdueNanos() >= 0) {
+                    timedOut(position);
+                } else {
+                    heard(answer.result());
+                }
+            }
             case CANCELLING, DONE -> {}
         }
     }
@@ -205,17 +219,18 @@ final class LeaseTicket implements CommandCall.Tracker {
     private void queued() {
         if (state == State.ASKING) {
             state = State.QUEUED;
-            timer.start(TimeUnit.NANOSECONDS.toMillis(unservedNanos() - context.nanoTime()) + 1);
+            timer.start(TimeUnit.NANOSECONDS.toMillis(overdueNanos() - context.nanoTime()) + 1);
         }
     }
 
     // ---- giving up
 
     private void timeIsUp() {
-        long leftMillis = TimeUnit.NANOSECONDS.toMillis(lastNanos() - context.nanoTime());
+        long endNanos = keeper.sessions().sender().isServed() ? lastNanos() : unservedNanos();
+        long leftMillis = TimeUnit.NANOSECONDS.toMillis(endNanos - context.nanoTime());
         if (state == State.CANCELLING) {
             sendCancel();
-        } else if (leftMillis > 0 && keeper.sessions().sender().isServed()) {
+        } else if (leftMillis > 0) {
             askAgain(); // shows whether the cluster is only slow or is unreachable
             timer.start(Math.min(leftMillis, CHECK_MILLIS));
         } else {
@@ -226,6 +241,14 @@ final class LeaseTicket implements CommandCall.Tracker {
                             "could not " + RequestText.of(acquire)
                                     + ": the cluster did not answer in time. If the lease was granted, it is being released now"));
         }
+    }
+
+    private void timedOut(Result.Queued position) {
+        giveUp(true);
+        receiver.refused(new Refused(
+                ErrorCode.LOCK_TIMEOUT,
+                acquire.targets() + " was not granted in time",
+                new Result.Detail.Blocked(position.position(), position.blockers())));
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.whatnot.client.internal.lease;
 
+import io.whatnot.client.ClientClosedException;
 import io.whatnot.client.WhatnotException;
-import io.whatnot.client.internal.base.Errors;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.time.Scheduler;
 import java.time.Duration;
@@ -60,8 +60,7 @@ final class WaitTime {
             case LOCK_TIMEOUT, TIMEOUT -> false;
             case SESSION_EXPIRED -> nanos == 0;
             // A failure if the request time-out has ended the request, and not the caller's wait time.
-            case UNAVAILABLE, RECOVERING, RATE_LIMITED ->
-                nanos == 0 || !isOver || e.explanation().equals(Errors.CLOSED);
+            case UNAVAILABLE, RECOVERING, RATE_LIMITED -> nanos == 0 || !isOver || e instanceof ClientClosedException;
             default -> true;
         };
     }

@@ -92,6 +92,10 @@ public final class SessionKeeper {
         return current;
     }
 
+    public boolean isClosed() {
+        return closed;
+    }
+
     /** Says why the session is unconfirmed; null if it was confirmed within two thirds of its ttl. Opens one if needed. */
     public @Nullable String problem() {
         if (closed) {
@@ -125,8 +129,8 @@ public final class SessionKeeper {
     }
 
     /** Sends an answered command again under its number, to learn what has become of it. */
-    public void repeat(CommandCall call) {
-        submit(call.session(), call.sequence(), call.owner, call.command, Binding.FAILS, Deadlines.NONE, call.handler);
+    public void repeat(CommandCall call, Deadlines deadlines) {
+        submit(call.session(), call.sequence(), call.owner, call.command, Binding.FAILS, deadlines, call.handler);
     }
 
     CommandCall sendUnnumbered(ClientSession session, SessionCommand command, CallHandler handler) {
