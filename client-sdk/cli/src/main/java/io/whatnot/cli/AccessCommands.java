@@ -207,9 +207,10 @@ final class AccessCommands {
         @Option(names = "--undo", description = "Revoke the same permission.")
         private boolean undo;
 
-        final int permit(Access access, PrintWriter out, boolean allowed) throws InterruptedException {
-            Permission permission =
-                    new Permission(allowed, rights(rights), connection().namespace, AbsolutePath.parse(path));
+        final int permit(Access access, PrintWriter out, boolean allowed, boolean startsWith)
+                throws InterruptedException {
+            Permission permission = new Permission(
+                    allowed, rights(rights), connection().namespace, AbsolutePath.parse(path), startsWith);
             if (undo) {
                 requireThere(access, permission);
                 access.remove(role, permission);
@@ -240,9 +241,15 @@ final class AccessCommands {
             description = "Allows rights at a path and below it, in the namespace of --namespace. A * at the end of"
                     + " the namespace stands for any characters.")
     static final class Allow extends Permit {
+        @Option(
+                names = "--starts-with",
+                description =
+                        "Allow all paths that start with PATH, as a prefix does in etcd: /app then includes /app2.")
+        private boolean startsWith;
+
         @Override
         int run(Access access, PrintWriter out) throws InterruptedException {
-            return permit(access, out, true);
+            return permit(access, out, true, startsWith);
         }
     }
 
@@ -254,7 +261,7 @@ final class AccessCommands {
     static final class Deny extends Permit {
         @Override
         int run(Access access, PrintWriter out) throws InterruptedException {
-            return permit(access, out, false);
+            return permit(access, out, false, false);
         }
     }
 

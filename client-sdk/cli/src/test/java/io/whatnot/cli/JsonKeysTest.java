@@ -77,7 +77,7 @@ final class JsonKeysTest {
             Offset: fromMillis untilMillis offsetMillis
             Outcome: requests refused holderKeptLock
             Period: kind from until
-            Permission: allowed rights namespaces path
+            Permission: allowed rights namespaces path startsWith
             PolicyView: path idleAfterMillis retainValues
             Pool: revision pool held waiting
             PoolView: path size prefix used claims waiting

@@ -61,6 +61,18 @@ public record UserList(long revision, long writtenMillis, List<Role> roles, List
         return new BeginAccess(roles, users, TokenKey.random());
     }
 
+    /** The list without the permissions that need feature level 13. These only allow, so nobody gains a right. */
+    public UserList withoutBeginnings() {
+        List<Role> left = roles.stream()
+                .map(role -> new Role(
+                        role.name(),
+                        role.permissions().stream()
+                                .filter(each -> !each.startsWith())
+                                .toList()))
+                .toList();
+        return new UserList(revision, writtenMillis, left, users);
+    }
+
     /** Whether the other list has the same users and roles. */
     public boolean hasSameContent(UserList other) {
         return roles.equals(other.roles) && users.equals(other.users);

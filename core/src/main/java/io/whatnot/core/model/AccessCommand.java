@@ -33,6 +33,11 @@ public sealed interface AccessCommand extends Command {
         public AddPermission {
             Role.checkName(role);
         }
+
+        @Override
+        public int minLevel() {
+            return permission.minLevel();
+        }
     }
 
     /**
@@ -44,6 +49,11 @@ public sealed interface AccessCommand extends Command {
     record RemovePermission(String role, Permission permission) implements AccessCommand {
         public RemovePermission {
             Role.checkName(role);
+        }
+
+        @Override
+        public int minLevel() {
+            return permission.minLevel();
         }
     }
 

@@ -126,7 +126,10 @@ public sealed interface ClusterCommand extends Command {
 
         @Override
         public int minLevel() {
-            return FeatureLevel.ACCESS;
+            return roles.stream()
+                    .flatMap(role -> role.permissions().stream())
+                    .mapToInt(Permission::minLevel)
+                    .reduce(FeatureLevel.ACCESS, Math::max);
         }
     }
 }

@@ -51,7 +51,7 @@ public final class FeatureLevel {
     public static final int STRICTER_ACCESS = 11;
 
     /**
-     * The level of all changes since the latest release. The text of a refusal is no part of the state: images and
+     * The text of a refusal is no part of the state: images and
      * limits leave it out. The state has the cluster's id: {@link ClusterCommand.Identify}.
      * Only sessions decide how long a recovery takes: {@link ClusterCommand.SettleTtl}, {@link AdminCommand.EndRecovery}.
      * An epoch can name its first revision: {@link ClusterCommand.Epoch}. Key namespaces: {@link KeyCommand}.
@@ -59,8 +59,11 @@ public final class FeatureLevel {
      */
     public static final int TWELFTH = 12;
 
+    /** The level of all changes since the latest release. Permissions for the beginning of a name: {@link Permission#startsWith}. */
+    public static final int THIRTEENTH = 13;
+
     /** The newest level that this version supports. */
-    public static final int NEWEST = TWELFTH;
+    public static final int NEWEST = THIRTEENTH;
 
     /** The names of the settings that {@link #RATE_LIMITS} adds. */
     public static final Set<String> RATE_SETTINGS = Set.of(

@@ -48,6 +48,11 @@ public record KeyRange(Key from, Key until) {
         return isOneKey() ? from.equals(key) : from.compareTo(key) <= 0 && (hasNoEnd() || key.compareTo(until) < 0);
     }
 
+    /** Whether this range has all keys of another. Neither may be a single key. */
+    public boolean encloses(KeyRange other) {
+        return contains(other.from) && (hasNoEnd() || (!other.hasNoEnd() && other.until.compareTo(until) <= 0));
+    }
+
     @Override
     public String toString() {
         if (isOneKey()) {

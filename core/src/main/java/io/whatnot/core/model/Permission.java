@@ -16,8 +16,10 @@ import java.util.stream.Collectors;
  * @param rights the rights; at least one
  * @param namespaces a namespace name, or a prefix followed by {@code *} to match all names with that prefix
  * @param path the root of the subtree that the permission applies to
+ * @param startsWith whether it also applies to the siblings of the path whose names start with its name; see {@link
+ *     #allowStartingWith}
  */
-public record Permission(boolean allowed, Set<Right> rights, String namespaces, AbsolutePath path) {
+public record Permission(boolean allowed, Set<Right> rights, String namespaces, AbsolutePath path, boolean startsWith) {
     /** Allows everything, everywhere. */
     public static final Permission EVERYTHING =
             new Permission(true, EnumSet.allOf(Right.class), "*", AbsolutePath.ROOT);
@@ -25,6 +27,16 @@ public record Permission(boolean allowed, Set<Right> rights, String namespaces, 
     /** Allows rights at a path and below it, in the matching namespaces. */
     public static Permission allow(String namespaces, String path, Right... rights) {
         return new Permission(true, Set.of(rights), namespaces, AbsolutePath.parse(path));
+    }
+
+    /**
+     * Allows rights at all paths that start with a text, as a prefix does in etcd. With {@code /app}, it acts like one
+     * permission each for {@code /app}, {@code /app2}, {@code /apple} and so on. Needs feature level 13.
+     *
+     * @param path not the root, and without {@code %} in its last section
+     */
+    public static Permission allowStartingWith(String namespaces, String path, Right... rights) {
+        return new Permission(true, Set.of(rights), namespaces, AbsolutePath.parse(path), true);
     }
 
     /** Denies rights at a path and below it, in the matching namespaces. */
@@ -49,6 +61,40 @@ public record Permission(boolean allowed, Set<Right> rights, String namespaces, 
         } else {
             Rules.namespace(namespaces);
         }
+        if (startsWith) {
+            checkBeginning(allowed, path);
+        }
+    }
+
+    /** A permission for one path, and everything below it. */
+    public Permission(boolean allowed, Set<Right> rights, String namespaces, AbsolutePath path) {
+        this(allowed, rights, namespaces, path, false);
+    }
+
+    /** A key whose name is too long for a path would escape a denial. An escape does not start like the bytes that it means. */
+    private static void checkBeginning(boolean allowed, AbsolutePath path) {
+        String what = "a permission for the paths that start with " + path;
+        if (!allowed) {
+            throw new IllegalArgumentException(what + " can only allow; deny each path by its whole name");
+        }
+        if (path.isRoot()) {
+            throw new IllegalArgumentException(what + " needs the beginning of a name; for all paths, allow / itself");
+        }
+        String name = path.section(path.depth() - 1);
+        if (name.contains("%") || name.contains("*")) {
+            throw new IllegalArgumentException(
+                    what + " can't have % or * in its last section; end the path before that character");
+        }
+    }
+
+    /** Whether this permission applies to the path. */
+    public boolean covers(AbsolutePath other) {
+        return startsWith ? other.toString().startsWith(path.toString()) : other.startsWith(path);
+    }
+
+    /** The feature level that a cluster needs for this permission. */
+    int minLevel() {
+        return startsWith ? FeatureLevel.THIRTEENTH : FeatureLevel.ACCESS;
     }
 
     /** Whether this permission applies to the namespace. */
@@ -71,6 +117,6 @@ public record Permission(boolean allowed, Set<Right> rights, String namespaces, 
                 + rights.stream()
                         .map(right -> right.name().toLowerCase(Locale.ROOT))
                         .collect(Collectors.joining(","))
-                + " at " + path + " in " + namespaces;
+                + (startsWith ? " at paths that start with " : " at ") + path + " in " + namespaces;
     }
 }

@@ -138,7 +138,8 @@ public final class AccessCodec {
         V1.Permission.Builder message = V1.Permission.newBuilder()
                 .setDenies(!permission.allowed())
                 .setNamespaces(permission.namespaces())
-                .setPath(permission.path().toString());
+                .setPath(permission.path().toString())
+                .setStartsWith(permission.startsWith());
         permission.rights().forEach(right -> message.addRights(encode(right)));
         return message.build();
     }
@@ -148,7 +149,11 @@ public final class AccessCodec {
         Set<Right> rights = EnumSet.noneOf(Right.class);
         permission.getRightsList().forEach(right -> rights.add(decode(right)));
         return new Permission(
-                !permission.getDenies(), rights, permission.getNamespaces(), AbsolutePath.parse(permission.getPath()));
+                !permission.getDenies(),
+                rights,
+                permission.getNamespaces(),
+                AbsolutePath.parse(permission.getPath()),
+                permission.getStartsWith());
     }
 
     static V1.Right encode(Right right) {

@@ -12,6 +12,7 @@ import io.whatnot.core.state.keys.KeyPlan;
 import io.whatnot.core.state.keys.KeyReads;
 import io.whatnot.core.state.keys.KeySpace;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /** Answers the reads of key namespaces from a published state, on any thread. */
@@ -73,8 +74,9 @@ public final class KeyQueries {
     }
 
     private static KeyResult leases(KeySpace space) {
-        List<Long> ids = new ArrayList<>(space.leases().size());
-        space.leases().forEach(lease -> ids.add(lease.key()));
-        return new KeyResult.Leases(ids);
+        List<KeyLease> leases = new ArrayList<>(space.leases().size());
+        space.leases().forEach(lease -> leases.add(lease.value()));
+        leases.sort(Comparator.comparingLong(KeyLease::deadlineMillis)); // stable, so ids break ties
+        return new KeyResult.Leases(leases.stream().map(KeyLease::id).toList());
     }
 }

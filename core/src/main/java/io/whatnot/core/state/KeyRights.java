@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Defines which right each key command and key query needs. A key needs the right at its path. A range needs it on the
- * whole subtree that contains the range, so no answer is filtered, and no count reveals a hidden key. Both lists of a
- * branch are checked, so a refusal does not reveal how a condition came out.
+ * whole subtree that contains the range, or on all names with the beginning that its keys share. So no answer is filtered,
+ * and no count reveals a hidden key. Both lists of a branch are checked, so a refusal does not reveal how a condition came
+ * out.
  */
 public final class KeyRights {
     private final Rights rights;
@@ -158,7 +159,18 @@ public final class KeyRights {
     }
 
     private @Nullable Refused need(Right right, KeyRange range) {
-        return need(right, KeyPaths.containing(range), !range.isOneKey());
+        Refused refused = need(right, KeyPaths.containing(range), !range.isOneKey());
+        return refused == null || range.isOneKey() || !hasAllowedBeginning(right, range) ? refused : null;
+    }
+
+    private boolean hasAllowedBeginning(Right right, KeyRange range) {
+        for (AbsolutePath beginning : rights.allowedBeginnings(right, namespace)) {
+            Key prefix = KeyPaths.keyOf(beginning);
+            if (prefix != null && KeyRange.withPrefix(prefix).encloses(range)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private @Nullable Refused need(Right right, AbsolutePath path, boolean below) {

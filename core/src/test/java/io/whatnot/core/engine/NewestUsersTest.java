@@ -128,6 +128,28 @@ final class NewestUsersTest {
     }
 
     @Test
+    void aStateThatSurvivedAtLevelTwelveTakesANewerListWithoutWhatNeedsThirteen() {
+        Machine machine = new Machine().found(FeatureLevel.TWELFTH).controlAccess("root", "alice");
+        Role wide = new Role(
+                Role.ADMINISTRATOR,
+                List.of(Permission.allowStartingWith("n", "/a", Right.READ), Permission.EVERYTHING));
+        log.users = List.of(of(
+                "b",
+                new UserList(
+                        machine.revision() + 9,
+                        1,
+                        List.of(wide),
+                        list(0, 0, "root").users())));
+        machine.reform(EPOCH, 1_000);
+
+        lead(machine.state(), EPOCH);
+
+        assertThat(users()).containsExactly("root");
+        assertThat(engine.state().access().role(Role.ADMINISTRATOR))
+                .isEqualTo(new Role(Role.ADMINISTRATOR, List.of(Permission.EVERYTHING)));
+    }
+
+    @Test
     void aStateThatSurvivedWithTheNewestUsersKeepsThem() {
         Machine machine = new Machine().found(FeatureLevel.NEWEST).controlAccess("root", "alice");
         log.users = List.of(of("b", list(machine.revision(), 9, "root", "alice")));

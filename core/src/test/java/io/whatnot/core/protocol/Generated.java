@@ -291,6 +291,9 @@ public final class Generated {
 
     private Permission permission() {
         EnumSet<Right> rights = EnumSet.of(oneOf(Right.values()), oneOf(Right.values()));
+        if (random.nextInt(4) == 0) {
+            return new Permission(true, rights, "n", AbsolutePath.parse("/~/app"), true);
+        }
         return new Permission(random.nextBoolean(), rights, oneOf("*", "app.*", "n", "z".repeat(64)), alphabet.path());
     }
 

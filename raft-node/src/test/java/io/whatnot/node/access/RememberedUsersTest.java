@@ -61,7 +61,9 @@ final class RememberedUsersTest {
     @Test
     void theFileOfTheLatestReleaseOpensAndHasNoRevision(@TempDir Path folder) throws IOException {
         assertThat(start(folder).remembered()).isNull();
-        Files.copy(Path.of("src/test/resources/releases/0aa40749/recorded/memory/users"), folder.resolve("users"));
+        Files.copy(
+                Path.of("system-tests/src/test/resources/releases/0aa40749/recorded/memory/users"),
+                folder.resolve("users"));
         Files.setLastModifiedTime(folder.resolve("users"), FileTime.fromMillis(7_000));
 
         UserList list = remembered(folder);

@@ -33,8 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands about users and roles, against a node with access control. */
-@Tag("cluster")
-@Timeout(60)
+@Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class AccessCommandsTest {
     @SuppressWarnings("NullAway.Init")
@@ -70,6 +69,7 @@ final class AccessCommandsTest {
     private Ran run(List<String> who, String command) {
         List<String> arguments =
                 new ArrayList<>(List.of("-c", cluster.endpoints(), "--tls-ca", folder.resolve("ca.pem") + ""));
+        arguments.addAll(List.of("--timeout", "3m")); // a login takes seconds of processor time in a cold JVM
         arguments.addAll(who);
         arguments.addAll(List.of(command.split(" ", -1)));
         StringWriter out = new StringWriter();
@@ -89,10 +89,9 @@ final class AccessCommandsTest {
 
     @Test
     @Tag("thorough")
-    @Timeout(300)
     void aPasswordFileWorksWhetherItsBlankWasStoredOrNot() throws Exception {
         Path file = Files.writeString(folder.resolve("edited"), "a password \r\n");
-        List<String> eve = List.of("--user", "eve", "--password-file", file.toString(), "--timeout", "2m");
+        List<String> eve = List.of("--user", "eve", "--password-file", file.toString());
         try (NamespaceManager admin = NamespaceManager.builder()
                 .tls(new Tls(folder.resolve("ca.pem"), folder.resolve("admin.pem"), folder.resolve("admin.key")))
                 .connect(cluster.endpoints())) {
@@ -105,6 +104,24 @@ final class AccessCommandsTest {
         Files.writeString(file, "another password");
         assertThat(run(eve, "whoami").out).startsWith("eve");
         assertThat(asAdmin("user remove eve").code).isZero();
+    }
+
+    @Test
+    void aRoleCanHaveAllPathsThatStartWithAText() {
+        String permission = "allow read at paths that start with /app in default";
+        assertThat(asAdmin("role allow apps read --starts-with /app").out).isEqualTo("role apps: " + permission + "\n");
+        assertThat(asAdmin("grant zoe apps").code).isZero();
+        assertThat(asAdmin("can-i read /apple/pie --for zoe").out)
+                .isEqualTo("yes: role apps has \"" + permission + "\"\n");
+        assertThat(asAdmin("can-i read /ap --for zoe").code).isOne();
+
+        assertThat(asAdmin("role allow apps read /app --undo").out)
+                .contains("does not have the permission", permission);
+        assertThat(asAdmin("role allow apps read --starts-with /app --undo").code)
+                .isZero();
+        assertThat(asAdmin("can-i read /apple/pie --for zoe").code).isOne();
+        assertThat(asAdmin("user remove zoe").code).isZero();
+        assertThat(asAdmin("role remove apps").code).isZero();
     }
 
     @Test
@@ -129,6 +146,7 @@ final class AccessCommandsTest {
         assertThat(run(ben, "top --once").out).contains("0 held, 0 waiting");
         try (NamespaceManager manager = NamespaceManager.builder()
                 .tls(Tls.trusting(folder.resolve("ca.pem")))
+                .requestTimeout(Duration.ofMinutes(3))
                 .credentials(Credentials.password("ben", "a long password"))
                 .connect(cluster.endpoints())) {
             assertThatExceptionOfType(WhatnotException.class)

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What one cluster has written down, another one has afterwards. */
-@Tag("cluster")
 @Timeout(120)
 final class BackupCommandsTest {
     private static final int DONE = 0;
@@ -252,6 +251,7 @@ final class BackupCommandsTest {
         try (SmallCluster old = new SmallCluster(folder.resolve("old"), 1, tls, access);
                 NamespaceManager whatnot = NamespaceManager.builder().tls(admin).connect(old.endpoints())) {
             whatnot.access().add("writer", Permission.allow("shop*", "/cart", Right.READ, Right.WRITE));
+            whatnot.access().add("writer", Permission.allowStartingWith("shop", "/list", Right.READ));
             whatnot.access().grant("ben", "writer");
             whatnot.access().setPassword("ben", "a long password".toCharArray());
             whatnot.namespace("shop").put("/denied", Value.of("x"));
@@ -271,6 +271,10 @@ final class BackupCommandsTest {
             assertThat(ran.code).isEqualTo(DONE);
             assertThat(whatnot.access()
                             .explain("ben", Right.WRITE, "shop1", "/cart/1", true)
+                            .allowed())
+                    .isTrue();
+            assertThat(whatnot.access()
+                            .explain("ben", Right.READ, "shop", "/lists", true)
                             .allowed())
                     .isTrue();
 

@@ -80,13 +80,14 @@ public final class Backup {
                 Result.Roles::more);
         for (Role role : roles) {
             for (Permission permission : role.permissions()) {
-                write(BackupLine.of("role", role.name())
+                BackupLine line = BackupLine.of("role", role.name())
                         .with("allows", permission.allowed())
                         .with(
                                 "rights",
                                 permission.rights().stream().map(Right::name).collect(Collectors.joining(",")))
                         .with("namespaces", permission.namespaces())
-                        .with("path", permission.path()));
+                        .with("path", permission.path());
+                write(permission.startsWith() ? line.with("startsWith", true) : line);
             }
         }
         List<Result.UserView> users = source.readAll(

@@ -233,7 +233,8 @@ public final class Restore {
                                         .map(Restore::right)
                                         .collect(Collectors.toSet()),
                                 line.text("namespaces"),
-                                path(line, "path")));
+                                path(line, "path"),
+                                line.has("startsWith") && line.truth("startsWith")));
             case "user" -> {
                 line.truth("hasPassword");
                 yield null;

@@ -119,6 +119,16 @@ public final class AccessBeginner {
         if (!leadsIn(inTerm) || !gate.isClosed(state)) {
             return;
         }
+        if (state.level() >= FeatureLevel.ACCESS
+                && state.level() < list.beginning().minLevel()) {
+            LOG.warn(
+                    "The state that survived is at feature level {}, so the roles lose their permissions with"
+                            + " --starts-with. Run \"whatnot admin level {}\", and allow them again.",
+                    state.level(),
+                    FeatureLevel.THIRTEENTH);
+            begin(inTerm, list.withoutBeginnings());
+            return;
+        }
         if (state.level() >= FeatureLevel.ACCESS) {
             Request request = new Request(0, 0, 0, List.of(), "", list.beginning());
             proposer.submit(new DecodedRequest(RequestCodec.encode(request), request), true, answer -> {});

@@ -55,7 +55,7 @@ public final class Rights {
     /** The rule that decides a right at a path; null if no rule matches, which denies the right. */
     public @Nullable Rule deciding(Right right, String namespace, AbsolutePath path) {
         for (Rule rule : rules) {
-            if (path.startsWith(rule.permission.path()) && rule.isAbout(right, namespace)) {
+            if (rule.permission.covers(path) && rule.isAbout(right, namespace)) {
                 return rule;
             }
         }
@@ -74,6 +74,19 @@ public final class Rights {
             }
         }
         return null;
+    }
+
+    /** The paths of the permissions that allow a right for all names with their beginning, without any denial among these. */
+    public List<AbsolutePath> allowedBeginnings(Right right, String namespace) {
+        List<Permission> about = rules.stream()
+                .filter(rule -> rule.isAbout(right, namespace))
+                .map(Rule::permission)
+                .toList();
+        return about.stream()
+                .filter(Permission::startsWith)
+                .filter(wide -> about.stream().noneMatch(other -> !other.allowed() && wide.covers(other.path())))
+                .map(Permission::path)
+                .toList();
     }
 
     /** Whether a right is allowed at a path. */
@@ -113,7 +126,16 @@ public final class Rights {
                         .map(Rule::permission)
                         .anyMatch(permission -> permission.allowed()
                                 && permission.path().startsWith(path)
-                                && allows(right, namespace, permission.path()));
+                                && (allows(right, namespace, permission.path())
+                                        || allowsSiblings(permission, right, namespace, path)));
+    }
+
+    /** Denials can't overrule all names with a beginning. */
+    private static boolean allowsSiblings(Permission permission, Right right, String namespace, AbsolutePath above) {
+        return permission.startsWith()
+                && permission.path().depth() > above.depth()
+                && permission.rights().contains(right)
+                && permission.isAbout(namespace);
     }
 
     /** Whether anything is allowed in a namespace. */

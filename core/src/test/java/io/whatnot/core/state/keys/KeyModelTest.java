@@ -29,8 +29,10 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -172,7 +174,11 @@ class KeyModelTest {
             assertThat(list(client.space().records(KeyRange.ALL)))
                     .isEqualTo(List.copyOf(model.keys().values()));
             assertThat(keyed(client.ask(new KeyQuery.Leases())))
-                    .isEqualTo(new KeyResult.Leases(List.copyOf(model.leases.keySet())));
+                    .isEqualTo(new KeyResult.Leases(model.leases.entrySet().stream()
+                            .sorted(Comparator.comparingLong(
+                                    lease -> lease.getValue().deadlineMillis()))
+                            .map(Map.Entry::getKey)
+                            .toList()));
             model.leases.forEach((id, lease) -> assertThat(keyed(client.ask(new KeyQuery.Lease(id, true))))
                     .isEqualTo(new KeyResult.Lease(
                             id, lease.ttlSeconds(), lease.deadlineMillis() - machine.now(), model.keysOf(id))));
