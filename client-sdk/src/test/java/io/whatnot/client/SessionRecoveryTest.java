@@ -174,7 +174,7 @@ final class SessionRecoveryTest {
     void aBareResetDoesNotHideTheReasonOfAnEarlierAttempt() {
         a.refusesClients(new StreamFailure(Kind.UNREACHABLE, "this port uses TLS"));
         CompletableFuture<?> put = put(client(List.of("a:1")));
-        a.refusesClients(new StreamFailure(Kind.UNREACHABLE, StreamFailure.BROKE));
+        a.refusesClients(new StreamFailure(Kind.UNREACHABLE, StreamFailure.Reason.BROKE, "the connection broke"));
         cluster.clock.passMillis(31_000);
         assertThat(UnknownOutcomeTest.failure(put)).hasMessageContaining("this port uses TLS");
     }

@@ -2,6 +2,7 @@ package io.whatnot.core.wire;
 
 import io.grpc.Status;
 import io.whatnot.core.wire.StreamFailure.Kind;
+import io.whatnot.core.wire.StreamFailure.Reason;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
@@ -28,6 +29,8 @@ public final class GrpcFailures {
     /** Matches the peer's TLS alert about a certificate, in the formats of the JDK and OpenSSL. */
     private static final Pattern ALERT = Pattern.compile("fatal alert: \\w+|ALERT_\\w+");
 
+    private static final String NOT_ACCEPTED = "its certificate is not accepted: ";
+
     private static final String SAME_SECRET =
             ". If the cluster has a secret, give all instances and clients the same " + ClusterSecret.VARIABLE;
 
@@ -36,7 +39,16 @@ public final class GrpcFailures {
     /** The kind and the message of the failure of a call. */
     public static StreamFailure of(Throwable error) {
         Status status = Status.fromThrowable(error);
-        return new StreamFailure(kind(status.getCode()), message(status));
+        Explanation why = explain(status);
+        return new StreamFailure(kind(status.getCode()), why.reason, why.message);
+    }
+
+    private record Explanation(Reason reason, String message) {
+        static final Explanation BROKE = new Explanation(Reason.BROKE, "the connection broke");
+
+        Explanation(String message) {
+            this(Reason.OTHER, message);
+        }
     }
 
     static Kind kind(Status.Code code) {
@@ -49,66 +61,78 @@ public final class GrpcFailures {
         };
     }
 
-    private static String message(Status status) {
+    private static Explanation explain(Status status) {
         return switch (status.getCode()) {
             case UNIMPLEMENTED ->
-                "this port serves another protocol: clients need a node's client port, and other nodes need its raft port";
-            case DEADLINE_EXCEEDED -> "no answer in time";
-            case RESOURCE_EXHAUSTED -> "it sent a message that is larger than allowed";
-            default -> connectionMessage(status);
+                new Explanation(
+                        "this port serves another protocol: clients need a node's client port, and other nodes need its raft port");
+            case DEADLINE_EXCEEDED -> new Explanation("no answer in time");
+            case RESOURCE_EXHAUSTED -> new Explanation("it sent a message that is larger than allowed");
+            default -> explainConnection(status);
         };
     }
 
-    private static String connectionMessage(Status status) {
+    private static Explanation explainConnection(Status status) {
         for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
-            String known = knownCause(cause);
+            Explanation known = knownCause(cause);
             if (known != null) {
                 return known;
             }
         }
         String description = status.getDescription();
         if (CLOSED.equals(description)) {
-            return "it closed the connection: it may have stopped, or it uses TLS and this client does not";
+            return new Explanation(
+                    "it closed the connection: it may have stopped, or it uses TLS and this client does not");
         }
         if (description == null || BROKEN.matcher(description).find()) {
-            return StreamFailure.BROKE;
+            return Explanation.BROKE;
         }
         return description.startsWith("Unable to resolve host")
-                ? "the host name is unknown"
-                : description.lines().findFirst().orElse(StreamFailure.BROKE);
+                ? new Explanation("the host name is unknown")
+                : description.lines().findFirst().map(Explanation::new).orElse(Explanation.BROKE);
     }
 
-    private static @Nullable String knownCause(Throwable cause) {
+    private static @Nullable Explanation knownCause(Throwable cause) {
+        String text = String.valueOf(cause.getMessage());
         if (cause instanceof UnknownHostException) {
-            return "the host name is unknown";
+            return new Explanation("the host name is unknown");
         }
         if (cause instanceof NoRouteToHostException) {
-            return "there is no network route to the host";
+            return new Explanation("there is no network route to the host");
         }
         if (cause instanceof ConnectException) {
-            return String.valueOf(cause.getMessage()).contains("refused")
-                    ? "connection refused: no process listens on this port"
-                    : "no connection in time";
+            return new Explanation(
+                    text.contains("refused")
+                            ? "connection refused: no process listens on this port"
+                            : "no connection in time");
+        }
+        if (cause instanceof WrongSecretException wrong) {
+            Reason reason = wrong.isOfThisCluster() ? Reason.OTHER_SECRET : Reason.TLS_DIFFERS;
+            return new Explanation(reason, NOT_ACCEPTED + text);
         }
         if (cause instanceof CertificateException) {
-            return "its certificate is not accepted: " + cause.getMessage();
+            return new Explanation(CertificateDates.problemOfPeer(cause).orElse(NOT_ACCEPTED + text));
         }
-        Matcher alert = ALERT.matcher(String.valueOf(cause.getMessage()));
+        Matcher alert = ALERT.matcher(text);
         if (cause instanceof SSLException && alert.find()) {
-            return "it refused the TLS connection ("
-                    + alert.group().toLowerCase(Locale.ROOT).replace('_', ' ')
-                    + "): show a certificate of an authority that the nodes accept" + SAME_SECRET;
+            return new Explanation(
+                    Reason.OWN_CERTIFICATE_REFUSED,
+                    "it refused the TLS connection ("
+                            + alert.group().toLowerCase(Locale.ROOT).replace('_', ' ')
+                            + "): show a certificate of an authority that the nodes accept, and check the node's log"
+                            + SAME_SECRET);
         }
-        String text = String.valueOf(cause.getMessage());
         // Match Netty's exceptions by name, because this module does not depend on Netty.
         return switch (cause.getClass().getSimpleName()) {
-            case "NotSslRecordException" -> "this port does not use TLS: connect without it" + SAME_SECRET;
+            case "NotSslRecordException" ->
+                new Explanation(Reason.TLS_DIFFERS, "this port does not use TLS: connect without it" + SAME_SECRET);
             case "HeaderListSizeException" ->
-                "the token is too large for this node (" + text + "): upgrade the node, or use a smaller token";
+                new Explanation("the token is too large for this node (" + text
+                        + "): upgrade the node, or use a smaller token");
             case "Http2Exception" ->
                 TLS_ALERT.matcher(text).find()
-                        ? "this port uses TLS: connect with it" + SAME_SECRET
-                        : "what listens on this port is not a Whatnot node";
+                        ? new Explanation(Reason.TLS_DIFFERS, "this port uses TLS: connect with it" + SAME_SECRET)
+                        : new Explanation("what listens on this port is not a Whatnot node");
             default -> null;
         };
     }

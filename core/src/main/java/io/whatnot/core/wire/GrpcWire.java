@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A wire over gRPC, with one channel per endpoint. The caller supplies the channel factory. */
@@ -26,6 +27,9 @@ public final class GrpcWire implements Wire {
     private final Function<String, NodeChannel> open;
     private final Supplier<@Nullable Executor> callingLoop;
     private final @Nullable Tokens tokens;
+    /** Adds to a failure what only the owner of the connections knows. */
+    private final UnaryOperator<StreamFailure> explained;
+
     private final Map<String, NodeChannel> channels = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
@@ -36,18 +40,28 @@ public final class GrpcWire implements Wire {
      * @param callingLoop returns the current thread's event loop, or null if it has none
      */
     public GrpcWire(Function<String, ManagedChannel> connect, Supplier<@Nullable Executor> callingLoop) {
-        this(connect, callingLoop, null);
+        this(connect, callingLoop, null, UnaryOperator.identity());
     }
 
     /** Creates a wire that sends a token with each call. */
     public GrpcWire(
             Function<String, ManagedChannel> connect,
             Supplier<@Nullable Executor> callingLoop,
-            @Nullable Tokens tokens) {
-        this(tokens, endpoint -> NodeChannel.unchecked(() -> connect.apply(endpoint), System::nanoTime), callingLoop);
+            @Nullable Tokens tokens,
+            UnaryOperator<StreamFailure> explained) {
+        this(
+                tokens,
+                endpoint -> NodeChannel.unchecked(() -> connect.apply(endpoint), System::nanoTime),
+                callingLoop,
+                explained);
     }
 
-    GrpcWire(@Nullable Tokens tokens, Function<String, NodeChannel> open, Supplier<@Nullable Executor> callingLoop) {
+    GrpcWire(
+            @Nullable Tokens tokens,
+            Function<String, NodeChannel> open,
+            Supplier<@Nullable Executor> callingLoop,
+            UnaryOperator<StreamFailure> explained) {
+        this.explained = explained;
         this.open = open;
         this.callingLoop = callingLoop;
         this.tokens = tokens;
@@ -57,7 +71,10 @@ public final class GrpcWire implements Wire {
     public static GrpcWire checked(
             Function<String, ManagedChannel> connect, Supplier<@Nullable Executor> callingLoop, Scheduler scheduler) {
         return new GrpcWire(
-                null, endpoint -> NodeChannel.checked(() -> connect.apply(endpoint), scheduler, () -> {}), callingLoop);
+                null,
+                endpoint -> NodeChannel.checked(() -> connect.apply(endpoint), scheduler, () -> {}),
+                callingLoop,
+                UnaryOperator.identity());
     }
 
     @Override
@@ -100,9 +117,8 @@ public final class GrpcWire implements Wire {
 
             @Override
             public void onError(Throwable error) {
-                StreamFailure failure = GrpcFailures.of(error);
                 reply.completeExceptionally(new IllegalStateException(
-                        (bearer == null ? failure : bearer.judged(failure)).message(), error));
+                        explained.apply(GrpcFailures.of(error)).message(), error));
             }
 
             @Override
@@ -179,10 +195,7 @@ public final class GrpcWire implements Wire {
     }
 
     /** Lets the bearer, if any, decide whether a new token may help after a stream has ended. */
-    private static <T> FrameListener<T> judging(@Nullable Bearer bearer, FrameListener<T> listener) {
-        if (bearer == null) {
-            return listener;
-        }
+    private <T> FrameListener<T> judging(@Nullable Bearer bearer, FrameListener<T> listener) {
         return new FrameListener<>() {
             @Override
             public void frame(T frame) {
@@ -196,7 +209,8 @@ public final class GrpcWire implements Wire {
 
             @Override
             public void closed(StreamFailure why) {
-                listener.closed(bearer.judged(why));
+                StreamFailure whole = explained.apply(why);
+                listener.closed(bearer == null ? whole : bearer.judged(whole));
             }
         };
     }

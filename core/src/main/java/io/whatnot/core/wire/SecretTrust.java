@@ -5,8 +5,10 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -39,17 +41,17 @@ final class SecretTrust extends X509ExtendedTrustManager {
     private void check(X509Certificate[] chain) throws CertificateException {
         X509Certificate shown = chain[0];
         if (!accepted.contains(shown)) {
-            throw new CertificateException("it has "
-                    + (TlsFiles.isNode(shown, cluster) ? "another secret" : "no secret of cluster \"" + cluster + "\"")
-                    + " (its certificate is " + fingerprint(shown) + ", and the secret of this process accepts "
-                    + accepted.stream().map(SecretTrust::fingerprint).collect(Collectors.joining(" and "))
-                    + "). Give all instances and clients the same " + ClusterSecret.VARIABLE);
+            boolean isOfThisCluster = TlsFiles.isNode(shown, cluster);
+            throw new WrongSecretException(
+                    "it has " + (isOfThisCluster ? "another secret" : "no secret of cluster \"" + cluster + "\"")
+                            + " (its certificate is " + fingerprint(shown) + ", and the secret of this process accepts "
+                            + accepted.stream().map(SecretTrust::fingerprint).collect(Collectors.joining(" and "))
+                            + "). Give all instances and clients the same " + ClusterSecret.VARIABLE,
+                    isOfThisCluster);
         }
-        try {
-            shown.checkValidity();
-        } catch (CertificateException e) {
-            throw new CertificateException("its " + ClusterSecret.VARIABLE + " is valid only "
-                    + ClusterSecret.validity(shown) + ". Check the clock of this machine, or replace the secret");
+        Optional<String> outdated = CertificateDates.problem("its " + ClusterSecret.VARIABLE, shown, Instant.now());
+        if (outdated.isPresent()) {
+            throw new WrongSecretException(outdated.get(), true);
         }
     }
 

@@ -9,6 +9,8 @@ import io.grpc.util.AdvancedTlsX509KeyManager;
 import io.grpc.util.AdvancedTlsX509TrustManager;
 import io.grpc.util.AdvancedTlsX509TrustManager.SslSocketAndEnginePeerVerifier;
 import io.grpc.util.AdvancedTlsX509TrustManager.Verification;
+import io.whatnot.core.wire.StreamFailure.Kind;
+import io.whatnot.core.wire.StreamFailure.Reason;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -16,13 +18,17 @@ import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +46,9 @@ public final class TlsFiles implements AutoCloseable {
     private static final long CHECK_SECONDS = 10;
     private static final int SUBJECT_ALTERNATIVE_URI = 6;
 
+    private static final long WARN_SECONDS = 3_600;
+
+    private final @Nullable Path certificate;
     private final @Nullable Path authorities;
     private final @Nullable AdvancedTlsX509KeyManager own;
     private final ScheduledExecutorService checks;
@@ -73,6 +82,7 @@ public final class TlsFiles implements AutoCloseable {
             throw new IllegalArgumentException(
                     "a certificate needs its key, and a key its certificate; name both files");
         }
+        this.certificate = certificate;
         this.authorities = authorities;
         this.checks = checks;
         try {
@@ -90,7 +100,9 @@ public final class TlsFiles implements AutoCloseable {
      * @throws IOException if a file is missing or invalid, or the certificate fails the rule
      */
     public static TlsFiles ofNode(Path certificate, Path key, Path authorities, Rule rule) throws IOException {
-        return new TlsFiles(certificate, key, authorities, rule, checkingThread());
+        TlsFiles files = new TlsFiles(certificate, key, authorities, rule, checkingThread());
+        files.watchDates();
+        return files;
     }
 
     private static ScheduledExecutorService checkingThread() {
@@ -125,14 +137,73 @@ public final class TlsFiles implements AutoCloseable {
 
     /** When the certificate in use, or an intermediate one, expires, in milliseconds since 1970; 0 if there is none. */
     public long expiresMillis() {
-        return own == null
-                ? 0
-                : Arrays.stream(own.getCertificateChain(own.chooseEngineServerAlias(null, null, null)))
-                        .mapToLong(certificate ->
-                                certificate.getNotAfter().toInstant().toEpochMilli())
-                        .min()
-                        .orElse(0);
+        return ownChain()
+                .mapToLong(each -> each.getNotAfter().toInstant().toEpochMilli())
+                .min()
+                .orElse(0);
     }
+
+    private Stream<X509Certificate> ownChain() {
+        return own == null
+                ? Stream.empty()
+                : Stream.of(own.getCertificateChain(own.chooseEngineServerAlias(null, null, null)));
+    }
+
+    /** Adds what the peer can't say about a failed connection: that the certificate of this process is outside its dates. */
+    public StreamFailure explained(StreamFailure why) {
+        String problem =
+                why.kind() == Kind.UNREACHABLE ? problemOfDates(Instant.now()).orElse(null) : null;
+        if (problem == null) {
+            return why;
+        }
+        String start = why.reason() == Reason.OWN_CERTIFICATE_REFUSED
+                ? "it refused the TLS connection: "
+                : why.message() + ". Also, ";
+        return new StreamFailure(why.kind(), why.reason(), start + problem);
+    }
+
+    private Optional<String> problemOfDates(Instant now) {
+        return ownChain()
+                .flatMap(each -> CertificateDates.problem("the certificate in " + certificate, each, now).stream())
+                .findFirst();
+    }
+
+    /** What a node's operator must hear: its certificate is outside its dates, or in the last tenth of its life. */
+    Optional<String> warning(Instant now) {
+        return problemOfDates(now)
+                .map(problem -> problem + ". Until then, clients and other nodes refuse new connections with this node")
+                .or(() -> ownChain()
+                        .filter(each -> isNearItsEnd(each, now))
+                        .map(each -> "the certificate in " + certificate + " expires at "
+                                + each.getNotAfter().toInstant()
+                                + ". Renew it; the node reads the file again by itself")
+                        .findFirst());
+    }
+
+    private static boolean isNearItsEnd(X509Certificate certificate, Instant now) {
+        Instant end = certificate.getNotAfter().toInstant();
+        Duration life = Duration.between(certificate.getNotBefore().toInstant(), end);
+        return now.isAfter(end.minus(life.dividedBy(10))) && now.isAfter(end.minus(Duration.ofDays(30)));
+    }
+
+    /** Warns at once when the certificate nears its end, and when it has reached it; then once an hour. */
+    private void watchDates() {
+        AtomicReference<Warned> last = new AtomicReference<>(new Warned(Instant.MIN, false));
+        Runnable check = () -> {
+            Instant now = Instant.now();
+            Warned next = new Warned(now, problemOfDates(now).isPresent());
+            if (next.isOutdated != last.get().isOutdated
+                    || now.isAfter(last.get().at.plusSeconds(WARN_SECONDS))) {
+                warning(now).ifPresent(text -> {
+                    last.set(next);
+                    LOG.warn("{}", text);
+                });
+            }
+        };
+        checks.scheduleWithFixedDelay(check, 0, CHECK_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private record Warned(Instant at, boolean isOutdated) {}
 
     /** Stops checking the files for changes. */
     @Override

@@ -76,10 +76,28 @@ public final class TrialAuthority {
      * @throws IOException if it can't be made
      */
     public void issueForNodes(String name, String cluster, List<String> hosts, Duration validity) throws IOException {
+        issue(name, namesOfNodes(cluster, hosts), NOW, validity);
+    }
+
+    /**
+     * Issues a certificate for nodes that becomes valid in {@code validInDays} days (negative for the past).
+     *
+     * @throws IOException if it can't be made
+     */
+    public void issueForNodes(String name, String cluster, List<String> hosts, int validInDays, Duration validity)
+            throws IOException {
+        issue(name, namesOfNodes(cluster, hosts), inDays(validInDays), validity);
+    }
+
+    private static String namesOfNodes(String cluster, List<String> hosts) {
         String names = hosts.stream()
                 .map(host -> (host.matches("[0-9.]+|.*:.*") ? "ip:" : "dns:") + host)
                 .collect(Collectors.joining(","));
-        issue(name, "san=" + names + ",uri:" + TlsFiles.nodeName(cluster), NOW, validity);
+        return "san=" + names + ",uri:" + TlsFiles.nodeName(cluster);
+    }
+
+    private static String inDays(int days) {
+        return String.format(Locale.ROOT, "%+dd", days);
     }
 
     /**
@@ -133,7 +151,7 @@ public final class TrialAuthority {
      * @throws IOException if it can't be made
      */
     public void issueForClient(String name, int validInDays, Duration validity) throws IOException {
-        issue(name, "eku=clientAuth", String.format(Locale.ROOT, "%+dd", validInDays), validity);
+        issue(name, "eku=clientAuth", inDays(validInDays), validity);
     }
 
     private void issue(String name, String extension, String start, Duration validity) throws IOException {

@@ -61,7 +61,7 @@ class NodeChannelTest {
 
     @Test
     void aWireClosesItsChannelsToNodesThatAreGone() {
-        GrpcWire wire = new GrpcWire(null, endpoint -> unchecked(), () -> null);
+        GrpcWire wire = new GrpcWire(null, endpoint -> unchecked(), () -> null, why -> why);
         List.of("alive:1", "gone:1", "retried:1").forEach(wire::status);
         opened.get(1).state = ConnectivityState.TRANSIENT_FAILURE;
         time.pass(NodeChannel.ABANDONED_MILLIS);

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
@@ -75,6 +76,21 @@ final class TlsFilesTest {
         public ScheduledFuture<?> scheduleWithFixedDelay(Runnable check, long first, long delay, TimeUnit unit) {
             checks.add(check);
             return schedule(() -> {}, 0, unit);
+        }
+    }
+
+    @Test
+    void aNodeWarnsInTheLastTenthOfItsCertificatesLifeAndAfterIt() throws IOException {
+        issueAndCheck("shop");
+        try (TlsFiles files =
+                new TlsFiles(folder.resolve("node.pem"), folder.resolve("node.key"), folder.resolve("ca.pem"))) {
+            Instant end = Instant.ofEpochMilli(files.expiresMillis());
+
+            assertThat(files.warning(end.minus(Duration.ofHours(3)))).isEmpty();
+            assertThat(files.warning(end.minus(Duration.ofHours(2))).orElseThrow())
+                    .contains("node.pem expires at " + end);
+            assertThat(files.warning(end.plusSeconds(1)).orElseThrow())
+                    .contains("node.pem expired at " + end, "Renew it");
         }
     }
 }

@@ -41,7 +41,7 @@ final class Others {
     record Answer(Report report, boolean isDone, Verdict verdict, long againMillis) {}
 
     /** The answers of several instances, and why the rest gave none; both by endpoint. */
-    record Answers(Map<String, Answer> answers, Map<String, String> problems) {
+    record Answers(Map<String, Answer> answers, Map<String, Absence> problems) {
         Stream<Report> reports() {
             return answers.values().stream().map(Answer::report);
         }
@@ -96,7 +96,7 @@ final class Others {
                         all.answers.put(endpoint, answer);
                         listener.accept(answer.report);
                     } else {
-                        all.problems.put(endpoint, Loop.reason(failure));
+                        all.problems.put(endpoint, Absence.of(failure));
                     }
                     return endpoint;
                 }))

@@ -6,6 +6,7 @@ import io.whatnot.node.raft.elastic.MemberId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -99,7 +100,7 @@ final class ProofGrounds implements Grounds {
     private String describe(Run voter, Roll roll) {
         String endpoint = voter.id().endpoint();
         Platform.Fate fate = fates.get(voter.id());
-        return endpoint + " (" + roll.absent().getOrDefault(endpoint, "another instance answers there")
+        return endpoint + " (" + Objects.toString(roll.absent().get(endpoint), "another instance answers there")
                 + (fate == null ? "" : "; " + fate.reason()) + ")";
     }
 }

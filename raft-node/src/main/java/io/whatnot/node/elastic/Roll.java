@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param absent why the others that were asked gave no answer, by endpoint
  */
-record Roll(List<Report> present, Map<String, String> absent) {
+record Roll(List<Report> present, Map<String, Absence> absent) {
     private static final Comparator<Report> BY_LOG = Comparator.<Report>comparingLong(
                     report -> report.status().lastTerm())
             .thenComparingLong(report -> report.status().lastIndex());

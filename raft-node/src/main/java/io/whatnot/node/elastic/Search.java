@@ -201,7 +201,7 @@ final class Search {
         for (Report report : answers.reports().toList()) {
             MemberId leader = report.leader();
             if (leader != null && isOfOurService(report)) {
-                String problem = answers.problems().get(leader.endpoint());
+                Absence problem = answers.problems().get(leader.endpoint());
                 return problem == null
                         ? "waiting until the leader " + leader.endpoint() + " serves"
                         : "the instance " + report.endpoint() + " has the leader " + leader.endpoint()

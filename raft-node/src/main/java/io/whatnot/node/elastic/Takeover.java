@@ -1,6 +1,5 @@
 package io.whatnot.node.elastic;
 
-import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.node.raft.elastic.Generation;
 import java.time.Duration;
 import java.util.Set;
@@ -21,8 +20,11 @@ final class Takeover {
     /** With a record: how long an instance leaves the work to the one for which it has sealed. */
     private static final long YIELD_MILLIS = 1_500;
 
-    /** An operator is believed, unless an instance is seen to run with another secret. */
-    private static final Grounds OPERATORS_WORD = new Grounds() {
+    /**
+     * An operator is believed, unless an instance is seen to run with another secret, or without one. Any program may have
+     * got the address of a dead voter, so other TLS alone counts only at an address that the platform lists.
+     */
+    private record OperatorsWord(Set<String> listed) implements Grounds {
         @Override
         public Set<String> concerned() {
             return Set.of();
@@ -30,15 +32,21 @@ final class Takeover {
 
         @Override
         public String objection(Roll roll) {
-            return new TreeMap<>(roll.absent())
-                    .entrySet().stream()
-                            .filter(absent -> absent.getValue().contains(ClusterSecret.VARIABLE))
-                            .map(absent -> "an instance runs at " + absent.getKey() + ", and may have a cluster ("
-                                    + absent.getValue() + "). Give all instances one secret, or stop that one")
-                            .findFirst()
-                            .orElse("");
+            for (var absent : new TreeMap<>(roll.absent()).entrySet()) {
+                String endpoint = absent.getKey();
+                Absence why = absent.getValue();
+                if (why.showsAnInstance()) {
+                    return "an instance runs at " + endpoint + ", and may have a cluster (" + why
+                            + "). Give all instances one secret, or stop that one";
+                }
+                if (why.showsAProgram() && listed.contains(endpoint)) {
+                    return endpoint + " is listed as an instance, and runs with other TLS (" + why + "). It may have a"
+                            + " cluster. Give all instances one secret, stop that one, or take it off the list";
+                }
+            }
+            return "";
         }
-    };
+    }
 
     private final Loop loop;
     private final Self self;
@@ -117,10 +125,12 @@ final class Takeover {
     CompletableFuture<String> order() {
         CompletableFuture<Set<String>> list = others.list().exceptionally(failure -> Set.of());
         return Records.readAny(records)
-                .thenCompose(read -> list.thenCompose(listed -> survey(
-                                listed, new ProofGrounds(self, others, read.record(), listed, false).concerned()))
-                        .thenApply(all -> require(OPERATORS_WORD.objection(all), all))
-                        .thenCompose(all -> succession(read, OPERATORS_WORD).execute(all)));
+                .thenCompose(read -> list.thenCompose(listed -> {
+                    Grounds word = new OperatorsWord(listed);
+                    return survey(listed, new ProofGrounds(self, others, read.record(), listed, false).concerned())
+                            .thenApply(all -> require(word.objection(all), all))
+                            .thenCompose(all -> succession(read, word).execute(all));
+                }));
     }
 
     private Succession succession(Records.Read read, Grounds grounds) {

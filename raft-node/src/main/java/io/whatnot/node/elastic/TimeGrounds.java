@@ -1,7 +1,6 @@
 package io.whatnot.node.elastic;
 
 import io.whatnot.core.model.ReadableDuration;
-import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.node.raft.elastic.Generation;
 import io.whatnot.node.raft.elastic.Lineup;
 import io.whatnot.node.raft.elastic.MemberId;
@@ -96,8 +95,9 @@ final class TimeGrounds implements Grounds {
     private static String unreachable(Roll roll) {
         return new TreeMap<>(roll.absent())
                 .entrySet().stream()
+                        .sorted(Comparator.comparing(
+                                absent -> !absent.getValue().showsAProgram()))
                         .map(absent -> ". No answer from " + absent.getKey() + ": " + absent.getValue())
-                        .sorted(Comparator.comparing(line -> !line.contains(ClusterSecret.VARIABLE)))
                         .limit(SHOWN_MAX)
                         .collect(Collectors.joining());
     }

@@ -6,10 +6,13 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
+import io.whatnot.core.wire.CertificateDates;
 import io.whatnot.core.wire.ClusterSecret;
+import io.whatnot.core.wire.WrongSecretException;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
@@ -74,8 +77,9 @@ final class FailedHandshakes {
         }
         String text = String.valueOf(telling.getMessage()).replaceAll("\\p{Cntrl}", " "); // it may quote the peer
         text = text.substring(0, Math.min(text.length(), REASON_CHARACTERS_MAX));
-        if (text.contains(ClusterSecret.VARIABLE)) {
-            warn(host, text);
+        Optional<String> outdated = CertificateDates.problemOfPeer(failure);
+        if (outdated.isPresent() || telling instanceof WrongSecretException) {
+            warn(host, outdated.orElse(text));
         } else if (telling instanceof CertificateException
                 || REFUSAL.matcher(text).find()) {
             warn(host, "one side does not accept the certificate of the other (" + text + ")" + ADVICE);

@@ -2,6 +2,8 @@ package io.whatnot.node.elastic;
 
 import io.whatnot.core.platform.Platform;
 import io.whatnot.core.time.Scheduler;
+import io.whatnot.core.wire.StreamFailure;
+import io.whatnot.core.wire.StreamFailure.Reason;
 import io.whatnot.node.raft.elastic.Host;
 import io.whatnot.node.raft.elastic.InstanceCalls;
 import io.whatnot.node.raft.elastic.MemberId;
@@ -146,7 +148,12 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
         world.clock.schedule(world.delay(), () -> {
             SimulatedInstance other = world.at(to);
             if (other != null && other.hasOtherSecret != hasOtherSecret) {
-                schedule(0, () -> answer.completeExceptionally(new IOException("its WHATNOT_SECRET differs")));
+                schedule(0, () -> answer.completeExceptionally(failure(Reason.OTHER_SECRET, "its secret differs")));
+            } else if (other == null && world.otherPrograms.contains(to)) {
+                schedule(
+                        0,
+                        () -> answer.completeExceptionally(
+                                failure(Reason.TLS_DIFFERS, "no TLS; check WHATNOT_SECRET")));
             } else if (other == null) {
                 schedule(0, () -> answer.completeExceptionally(new IOException("connection refused")));
             } else if (other.side == side) {
@@ -220,5 +227,9 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
     @Override
     public Optional<Duration> trustedAfter() {
         return world.kind == World.Kind.TRUSTED_LIST ? Optional.of(Duration.ofSeconds(5)) : Optional.empty();
+    }
+
+    private static IOException failure(Reason reason, String text) {
+        return new IOException(text, new StreamFailure(StreamFailure.Kind.UNREACHABLE, reason, text).asCause());
     }
 }

@@ -290,6 +290,29 @@ class TakeoverTest {
     }
 
     @Test
+    void anotherProgramAtADeadVotersAddressDoesNotStopAnOperatorUnlessItIsListed() {
+        World world = with(World.Kind.RECORD, 3);
+        world.proves = false;
+        List<SimulatedInstance> all = world.voters();
+        SimulatedInstance survivor = killAllButOneFollower(world);
+        all.stream().filter(dead -> dead != survivor).forEach(dead -> world.otherPrograms.add(dead.endpoint));
+        world.strangers.add(world.otherPrograms.get(0));
+        world.pass(30_000);
+
+        CompletableFuture<String> refused = survivor.seat.owner.found();
+        world.passUntil(refused::isDone);
+        assertThat(refused.exceptionally(Loop::reason).join())
+                .contains("is listed as an instance", "take it off the list");
+
+        world.strangers.clear();
+        CompletableFuture<String> found = survivor.seat.owner.found();
+        world.passUntil(found::isDone);
+        assertThat(found).isCompleted();
+        world.settle();
+        assertThat(world.leader()).contains(survivor);
+    }
+
+    @Test
     void aTrustedListWithAStrangerFoundsNothingUntilTheStrangerWasAbsentForTheTime() {
         World world = new World(World.Kind.TRUSTED_LIST, 1);
         world.strangers.add("10.9.9.9:7400");

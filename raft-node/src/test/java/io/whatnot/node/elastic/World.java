@@ -36,6 +36,9 @@ final class World {
     final VirtualScheduler clock = new VirtualScheduler();
     final SimulatedStore store = new SimulatedStore(this);
     final List<String> strangers = new ArrayList<>();
+    /** The endpoints at which a program without TLS listens. */
+    final List<String> otherPrograms = new ArrayList<>();
+
     final Kind kind;
     final Random random;
     private final long begunNanos = clock.nanoTime();

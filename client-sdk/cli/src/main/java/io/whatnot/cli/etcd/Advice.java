@@ -1,11 +1,13 @@
 package io.whatnot.cli.etcd;
 
 import io.whatnot.cli.etcd.Side.Role;
+import io.whatnot.core.wire.CertificateDates;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** What a user can do about a failed request. */
@@ -18,6 +20,10 @@ final class Advice {
     /** The end of a sentence that begins with the side's name. */
     static String onSilence(Side side, IOException failure, boolean hasAnswered) {
         Role role = side.role();
+        Optional<String> outdated = CertificateDates.problemOfPeer(failure);
+        if (outdated.isPresent()) {
+            return "can't be trusted: " + outdated.get();
+        }
         String problem = failure instanceof UnknownHostException ? "its host is unknown" : failure.getMessage();
         String advice;
         if (failure instanceof SocketTimeoutException || hasAnswered) {

@@ -296,7 +296,8 @@ final class Connections {
     void lose(ControlConnection gone, String why, @Nullable StreamFailure end) {
         log.debug("lost {}: {}", gone.endpoint, why);
         // A reset can overtake a node's reason, such as a TLS alert. The reason of an earlier attempt then says more.
-        if (gone.isOpen() || !why.equals(StreamFailure.BROKE) || !lastFailure.startsWith(gone.endpoint + ": ")) {
+        boolean hasNoReason = end != null && end.reason() == StreamFailure.Reason.BROKE;
+        if (gone.isOpen() || !hasNoReason || !lastFailure.startsWith(gone.endpoint + ": ")) {
             lastFailure = gone.endpoint + ": " + why;
         }
         view.failed(gone.endpoint, end);

@@ -2,6 +2,7 @@ package io.whatnot.client.internal.embedded;
 
 import io.whatnot.client.Peers;
 import io.whatnot.client.Raft;
+import io.whatnot.client.internal.peers.UnknownAddressException;
 import io.whatnot.core.wire.Endpoints;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,11 +56,10 @@ final class ElasticSettings {
             return checked(
                     String.valueOf(peers.ownEndpoint()), "the address of this instance among " + peers.service());
         } catch (IOException e) {
-            String why = String.valueOf(e.getMessage());
-            String wayOut = why.contains("WHATNOT_ADDRESS")
+            String wayOut = e instanceof UnknownAddressException
                     ? ""
                     : ". If only its address is unknown, set the variable WHATNOT_ADDRESS to its host:port";
-            throw new UncheckedIOException("this instance can't start: " + why + wayOut, e);
+            throw new UncheckedIOException("this instance can't start: " + e.getMessage() + wayOut, e);
         }
     }
 

@@ -125,9 +125,13 @@ public final class DnsPeers implements Peers.Dns {
                         .map(address -> Instances.endpoint(address.getHostAddress(), port))
                         .toList();
         if (endpoints.size() != 1) {
-            throw new IOException("Can't find the address of this instance. " + whoHas
-                    + (endpoints.isEmpty() ? " no address" : " several addresses: " + String.join(", ", endpoints))
-                    + ". Set WHATNOT_ADDRESS to the host:port at which the other instances reach this one");
+            throw new UnknownAddressException(
+                    "Can't find the address of this instance. " + whoHas
+                            + (endpoints.isEmpty()
+                                    ? " no address"
+                                    : " several addresses: " + String.join(", ", endpoints))
+                            + ". Set WHATNOT_ADDRESS to the host:port at which the other instances reach this one",
+                    null);
         }
         return endpoints.get(0);
     }

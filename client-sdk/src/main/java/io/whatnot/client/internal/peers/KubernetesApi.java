@@ -1,6 +1,7 @@
 package io.whatnot.client.internal.peers;
 
 import io.whatnot.core.model.ReadableDuration;
+import io.whatnot.core.wire.CertificateDates;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -215,6 +217,7 @@ final class KubernetesApi {
     }
 
     private IOException failure(Request request, IOException cause) {
+        Optional<String> outdated = CertificateDates.problemOfPeer(cause);
         String why;
         if (cause instanceof SocketTimeoutException) {
             why = "did not answer within " + ReadableDuration.of(timeout)
@@ -222,6 +225,8 @@ final class KubernetesApi {
         } else if (cause instanceof Json.UnreadableException) {
             why = "sent an answer that is " + cause.getMessage()
                     + ". Check the address, and that the labels select only the pods of this service";
+        } else if (outdated.isPresent()) {
+            why = "can't be trusted: " + outdated.get();
         } else if (cause.getCause() instanceof CertificateException
                 || String.valueOf(cause.getMessage()).contains("hostname wrong")) {
             return new SetupException(

@@ -140,13 +140,13 @@ public final class KubernetesPeers implements Peers.Kubernetes {
         try {
             targets = network.resolve(api.host());
         } catch (IOException e) {
-            throw new IOException(problem, e);
+            throw new UnknownAddressException(problem, e);
         }
         return targets.stream()
                 .flatMap(target -> network.sourceFor(target).stream())
                 .map(source -> Instances.endpoint(source.getHostAddress(), port))
                 .findFirst()
-                .orElseThrow(() -> new IOException(problem));
+                .orElseThrow(() -> new UnknownAddressException(problem, null));
     }
 
     @Override

@@ -24,8 +24,9 @@ final class NodeSearch {
     }
 
     /** A node has accepted the watch, so the refusals were not the cluster's. It may still lack the events. */
+    @SuppressWarnings("ReferenceEquality") // a node may use the same words
     void accepted() {
-        asked.values().removeIf(why -> why.code() != ErrorCode.COMPACTED && !why.equals(SILENT));
+        asked.values().removeIf(why -> why.code() != ErrorCode.COMPACTED && why != SILENT);
     }
 
     boolean hasAsked(String endpoint) {

@@ -7,6 +7,7 @@ import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.GrpcFailures;
 import io.whatnot.core.wire.Wire;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -33,7 +34,8 @@ public record Founding(Wire wire, String endpoint, long timeoutMillis) {
                     ? explained(e)
                     : refused(
                             ErrorCode.UNAVAILABLE,
-                            " can't be reached: " + GrpcFailures.of(e).message());
+                            " can't be reached: "
+                                    + Objects.requireNonNull(e.getCause()).getMessage());
         } catch (TimeoutException e) {
             throw refused(ErrorCode.UNAVAILABLE, " can't be reached: no answer in time");
         }

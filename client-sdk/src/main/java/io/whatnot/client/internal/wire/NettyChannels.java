@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The channels of one client to the nodes. */
@@ -76,7 +77,11 @@ public final class NettyChannels implements AutoCloseable {
      * @param tokens supplies the token for each call; null for none
      */
     public Wire wire(@Nullable Tokens tokens) {
-        return new GrpcWire(this::open, NettyChannels::callingLoop, tokens);
+        return new GrpcWire(
+                this::open,
+                NettyChannels::callingLoop,
+                tokens,
+                files == null ? UnaryOperator.identity() : files::explained);
     }
 
     /**

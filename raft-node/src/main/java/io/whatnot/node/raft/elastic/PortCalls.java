@@ -40,7 +40,7 @@ final class PortCalls implements InstanceCalls, RpcProcessor<InstanceRequest> {
             if (response instanceof InstanceResponse answered) {
                 answer.complete(answered);
             } else {
-                answer.completeExceptionally(new IOException(whyNot(response, failure, timeoutMillis)));
+                answer.completeExceptionally(new IOException(whyNot(response, failure, timeoutMillis), failure));
             }
         };
         try {

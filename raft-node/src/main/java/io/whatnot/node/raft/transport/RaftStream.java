@@ -50,8 +50,11 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
 
     private record Pending(ResponseHandler answer, long deadlineNanos) {}
 
-    private final Multiplexer<Pending> calls =
-            new Multiplexer<>((call, why) -> call.answer.complete(null, new RemotingException(why)));
+    private final Multiplexer<Pending> calls = new Multiplexer<>(this::unanswered);
+
+    /** Why the stream has ended; null until then. */
+    private volatile @Nullable StreamFailure end;
+
     private @Nullable FrameStream<RaftMessages.Frame> stream;
     private @Nullable Outbox<RaftMessages.Message, RaftMessages.Frame> outbox;
 
@@ -190,6 +193,12 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
 
     @Override
     public void closed(StreamFailure why) {
+        end = why;
         calls.end(why.message());
+    }
+
+    private void unanswered(Pending call, String why) {
+        StreamFailure failure = end;
+        call.answer.complete(null, new RemotingException(why, failure == null ? null : failure.asCause()));
     }
 }

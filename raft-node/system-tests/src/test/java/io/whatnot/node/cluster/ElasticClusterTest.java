@@ -1,15 +1,19 @@
 package io.whatnot.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.Peers;
 import io.whatnot.client.SubtreeCache;
+import io.whatnot.client.Tls;
 import io.whatnot.core.model.Token;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.wire.ClusterSecret;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -89,6 +93,30 @@ final class ElasticClusterTest {
             stop(running.keySet().iterator().next());
         }
         assertThat(count(running.values().iterator().next())).isEqualTo(++expected);
+    }
+
+    @Test
+    @Tag("thorough")
+    void anOperatorIsRefusedWhileAnInstanceWithAnotherSecretRuns() throws Exception {
+        List<String> endpoints = FreePorts.pairs(2);
+        List<ClusterSecret> secrets = List.of(ClusterSecret.create("shop"), ClusterSecret.create("shop"));
+        for (int i = 0; i < 2; i++) {
+            Peers listed = platform.addWithoutRecord(endpoints.get(i));
+            Tls tls = Tls.secret(secrets.get(i).text());
+            running.put(
+                    endpoints.get(i),
+                    NamespaceManager.builder()
+                            .cluster("shop")
+                            .withPeers(listed)
+                            .tls(tls)
+                            .build());
+        }
+
+        // A takeover asks for a second only, and a first handshake can take longer.
+        NamespaceManager first = Objects.requireNonNull(running.get(endpoints.get(0)));
+        await().atMost(PATIENCE).until(() -> first.health().problem().orElse("").contains("another secret"));
+        assertThatThrownBy(first.admin()::foundAcceptingTwoClusters)
+                .hasMessageContaining("an instance runs at " + endpoints.get(1));
     }
 
     @Test
