@@ -463,6 +463,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
             Runnable tell = () -> accessGate.remember(state);
             observers.tell(Observer.ACCESS, index, applied, tell, tell);
         }
+        withKeys(service -> service.executed(decoded.requests(), applied.results()));
         tellOfState(index, applied, state);
     }
 

@@ -38,6 +38,18 @@ public record ProcessUsage(OptionalLong cpuNanos, OptionalLong contextSwitches) 
         return ManagementFactory.getRuntimeMXBean().getStartTime();
     }
 
+    /** The memory that this process occupies, in bytes; empty where there is no {@code /proc}. */
+    public static OptionalLong residentBytes() {
+        try {
+            return Files.readAllLines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1).stream()
+                    .filter(line -> line.startsWith("VmRSS:"))
+                    .mapToLong(line -> 1024 * Long.parseLong(line.replaceAll("\\D", "")))
+                    .findFirst();
+        } catch (IOException notLinux) {
+            return OptionalLong.empty();
+        }
+    }
+
     private static OptionalLong readCpuNanos() {
         if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
             long nanos = system.getProcessCpuTime();

@@ -89,11 +89,12 @@ final class ClusterMethods {
 
     private void status(EtcdCall call) {
         KeyStatus known = keys.status();
+        long bytes = Math.max(1, known.bytes()); // etcdctl divides by it
         StatusResponse.Builder status = StatusResponse.newBuilder()
                 .setHeader(headers.at(known.revision()))
                 .setVersion(EtcdMethods.VERSION)
-                .setDbSize(known.bytes())
-                .setDbSizeInUse(known.bytes())
+                .setDbSize(bytes)
+                .setDbSizeInUse(bytes)
                 .setRaftTerm(known.term())
                 .setRaftIndex(known.appliedIndex())
                 .setRaftAppliedIndex(known.appliedIndex());
@@ -107,7 +108,7 @@ final class ClusterMethods {
             }
         }
         if (known.leader().isEmpty()) {
-            status.addErrors(EtcdErrors.NO_LEADER.text());
+            status.addErrors(EtcdError.NO_LEADER.text());
         }
         if (known.isFull()) {
             status.addErrors("memberID:" + headers.memberId() + " alarm:NOSPACE ");

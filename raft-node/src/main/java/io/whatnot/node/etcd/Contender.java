@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.whatnot.core.engine.keys.KeyCaller;
 import io.whatnot.core.engine.keys.KeyWatchRequest;
+import io.whatnot.core.engine.keys.WriteTrail;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Key;
 import io.whatnot.core.model.KeyChange;
@@ -54,9 +55,10 @@ final class Contender implements NextChange.Listener {
     private final Queues queues;
     private final Wish wish;
     private final KeyRange queue;
+    private final WriteTrail puts;
     private final Runnable leave;
     private final Patience patience;
-    /** Waits for a leader, and still works after the client's credentials have expired. */
+    /** Waits for a leader, and still works after the client has gone or its credentials have expired. */
     private final KeyCaller cleaner;
 
     /** The key as this call has put it; null before that. */
@@ -71,7 +73,11 @@ final class Contender implements NextChange.Listener {
         this.queues = queues;
         this.wish = wish;
         this.queue = Queues.range(wish.name());
-        this.leave = leave;
+        this.puts = queues.trail();
+        this.leave = () -> {
+            puts.close();
+            leave.run();
+        };
         this.patience = queues.patience(call);
         Peer peer = call.caller().peer();
         this.cleaner = new KeyCaller(
@@ -120,7 +126,7 @@ final class Contender implements NextChange.Listener {
                 KeyOperation.Put.of(key, KvRequests.value(wish.value()), lease),
                 Queues.first(KeyRange.of(key), Content.WITHOUT_VALUES),
                 Queues.first(queue, Content.WITHOUT_VALUES));
-        queues.run(call, mayHavePut ? cleaner : call.caller(), enqueue, result -> {
+        queues.write(call, mayHavePut ? cleaner : call.caller(), enqueue, puts, result -> {
             if (result instanceof Keyed keyed && keyed.result() instanceof KeyResult.Branched branched) {
                 enqueued(branched.results(), keyed.revision());
                 return;
@@ -156,8 +162,7 @@ final class Contender implements NextChange.Listener {
                 List.of(KeyComparison.of(mine.key(), Field.CREATE_REVISION, Relation.EQUAL, mine.createRevision())),
                 List.of(Queues.lastBefore(queue, mine.createRevision())),
                 List.of());
-        KeyCaller patient = new KeyCaller(call.caller().peer(), call.caller().connection(), false);
-        queues.run(call, patient, look, result -> {
+        queues.run(call, call.caller().needingLeader(false), look, result -> {
             if (hasFailed) {
                 return;
             }
@@ -237,8 +242,21 @@ final class Contender implements NextChange.Listener {
 
     /** If this fails for good, the key stays until its lease ends. */
     private void delete(KeyRecord mine) {
+        if (mine.version() == 1 || !mayHavePut) {
+            delete(mine, mine.version() > 1);
+            return;
+        }
+        // The earlier puts may be this call's own. After a linearizable read, this node has applied them all.
+        queues.run(call, cleaner, Queues.first(KeyRange.of(mine.key()), Content.WITHOUT_VALUES), result -> {
+            if (!patience.repeats(result, () -> delete(mine))) {
+                delete(mine, puts.count(mine.createRevision(), mine.modRevision()) < mine.version());
+            }
+        });
+    }
+
+    private void delete(KeyRecord mine, boolean isSharedWithEarlierCall) {
         KeyOperation delete = new KeyOperation.Delete(KeyRange.of(mine.key()), false);
-        if (mine.version() > 1) {
+        if (isSharedWithEarlierCall) {
             // An earlier call with this lease may have been given the turn, so the oldest key stays.
             KeyComparison isOldest = new KeyComparison(
                     queue, Field.CREATE_REVISION, Relation.GREATER, mine.createRevision() - 1, Value.NONE);
@@ -247,7 +265,7 @@ final class Contender implements NextChange.Listener {
         KeyComparison isLatestPut =
                 KeyComparison.of(mine.key(), Field.MOD_REVISION, Relation.EQUAL, mine.modRevision());
         queues.run(call, cleaner, new Branch(List.of(isLatestPut), List.of(delete), List.of()), result -> {
-            if (!patience.repeats(result, () -> delete(mine))) {
+            if (!patience.repeats(result, () -> delete(mine, isSharedWithEarlierCall))) {
                 failWithoutKey(wish.lost()); // the transport counts a cancelled call until it ends
             }
         });

@@ -28,7 +28,6 @@ final class EtcdErrors {
     static final EtcdError LEASE_EXISTS = ofEtcd(Code.FAILED_PRECONDITION, "lease already exists");
     static final EtcdError TTL_TOO_LARGE = ofEtcd(Code.OUT_OF_RANGE, "too large lease TTL");
 
-    static final EtcdError NO_LEADER = ofEtcd(Code.UNAVAILABLE, "no leader");
     static final EtcdError TIMED_OUT = ofEtcd(Code.UNAVAILABLE, "request timed out");
 
     static final EtcdError PERMISSION_DENIED = ofEtcd(Code.PERMISSION_DENIED, "permission denied");
@@ -78,7 +77,8 @@ final class EtcdErrors {
         String text = refused.message();
         return switch (refused.code()) {
             case TIMEOUT -> TIMED_OUT;
-            case UNAVAILABLE -> text.equals(KeyService.NO_LEADER) ? NO_LEADER : new EtcdError(Code.UNAVAILABLE, text);
+            case UNAVAILABLE ->
+                KeyService.isNoLeader(refused) ? EtcdError.NO_LEADER : new EtcdError(Code.UNAVAILABLE, text);
             case RECOVERING, UNSUPPORTED, NO_SUCH_NAMESPACE -> new EtcdError(Code.UNAVAILABLE, text);
             case RATE_LIMITED -> EtcdError.TOO_MANY_REQUESTS;
             case UNAUTHENTICATED -> EtcdError.INVALID_AUTH_TOKEN;

@@ -23,13 +23,20 @@ final class HealthMethods {
                 EtcdMethod.unary(SERVICE + "Check", List.of(), request, reply, HealthMethods::check)
                         .withoutCredentials(),
                 new EtcdMethod<>(
-                        SERVICE + "Watch",
-                        List.of(),
-                        request,
-                        reply,
-                        Shape.REPLIES_STREAM,
-                        false,
-                        call -> asked -> call.send(status(asked))));
+                        SERVICE + "Watch", List.of(), request, reply, Shape.REPLIES_STREAM, false, Watch::new));
+    }
+
+    /** The status never changes. */
+    private record Watch(EtcdCall call) implements EtcdCall.Listener<HealthCheckRequest> {
+        @Override
+        public void request(HealthCheckRequest request) {
+            call.send(status(request));
+        }
+
+        @Override
+        public void cancelled() {
+            call.finish();
+        }
     }
 
     private static void check(EtcdCall call, HealthCheckRequest request) {

@@ -64,6 +64,11 @@ final class KeepAliveCall implements EtcdCall.Listener<LeaseKeepAliveRequest> {
         sendAnswers();
     }
 
+    @Override
+    public void cancelled() {
+        requestsEnded();
+    }
+
     private void sendAnswers() {
         while (!unanswered.isEmpty() && unanswered.getFirst().result != null) {
             Result result = Objects.requireNonNull(unanswered.removeFirst().result);

@@ -1,6 +1,5 @@
 package io.whatnot.node.etcd;
 
-import io.whatnot.core.engine.keys.KeyCaller;
 import io.whatnot.core.engine.keys.KeyService;
 import io.whatnot.core.engine.keys.KeyWatchRequest;
 import io.whatnot.core.engine.keys.KeyWatchSink;
@@ -36,14 +35,18 @@ final class NextChange implements KeyWatchSink {
     NextChange(KeyService keys, EtcdCall call, List<KeyWatchRequest> watches, Listener listener) {
         this.call = call;
         this.listener = listener;
-        this.stream =
-                keys.watch(new KeyCaller(call.caller().peer(), call.caller().connection(), true), this);
+        this.stream = keys.watch(call.caller().needingLeader(true), this);
         watches.forEach(stream::create);
     }
 
     void close() {
+        close(() -> {});
+    }
+
+    /** Runs the task on any thread, when the node has forgotten the watches. */
+    void close(Runnable gone) {
         isClosed = true;
-        stream.close();
+        stream.close(gone);
     }
 
     private void report(Runnable news) {

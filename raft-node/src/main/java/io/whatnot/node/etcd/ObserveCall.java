@@ -1,6 +1,7 @@
 package io.whatnot.node.etcd;
 
 import com.google.protobuf.ByteString;
+import io.whatnot.core.engine.keys.KeyService;
 import io.whatnot.core.engine.keys.KeyWatchRequest;
 import io.whatnot.core.model.KeyChange;
 import io.whatnot.core.model.KeyOperation;
@@ -10,7 +11,6 @@ import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Keyed;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.node.etcd.call.EtcdCall;
-import io.whatnot.node.etcd.call.EtcdError;
 import io.whatnot.node.etcd.v3.LeaderRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +34,7 @@ final class ObserveCall implements EtcdCall.Listener<LeaderRequest>, NextChange.
     private @Nullable NextChange wait;
     private @Nullable Runnable whenReady;
     private long sentModRevision;
+    private boolean isReading;
     private boolean isCancelled;
 
     ObserveCall(EtcdCall call, Queues queues, Encoder encoder) {
@@ -58,7 +59,13 @@ final class ObserveCall implements EtcdCall.Listener<LeaderRequest>, NextChange.
         if (isCancelled) {
             return;
         }
+        isReading = true;
         queues.run(call, call.caller(), Queues.first(queue, KeyOperation.Content.ALL), result -> {
+            isReading = false;
+            if (isCancelled) {
+                end();
+                return;
+            }
             if (!EtcdErrors.isSuccess(result)) {
                 lookAgainOrFail(result);
                 return;
@@ -120,20 +127,28 @@ final class ObserveCall implements EtcdCall.Listener<LeaderRequest>, NextChange.
     }
 
     private void lookAgainOrFail(Result failure) {
-        EtcdError error = EtcdErrors.ofQueue(failure);
-        boolean wantsToKnow = call.caller().needsLeader() && error.equals(EtcdErrors.NO_LEADER);
+        boolean wantsToKnow = call.caller().needsLeader() && KeyService.isNoLeader(failure);
         if (wantsToKnow || !patience.repeats(failure, this::look)) {
             leave.run();
-            call.fail(error);
+            call.fail(EtcdErrors.ofQueue(failure));
         }
     }
 
     @Override
     public void cancelled() {
         isCancelled = true;
-        leave.run();
-        if (wait != null) {
-            wait.close();
+        if (isReading) {
+            return; // the answer ends the call
         }
+        if (wait != null) {
+            wait.close(this::end);
+        } else {
+            end();
+        }
+    }
+
+    private void end() {
+        leave.run();
+        call.finish();
     }
 }

@@ -6,6 +6,7 @@ import io.grpc.Status.Code;
 import io.whatnot.core.engine.keys.KeyCaller;
 import io.whatnot.core.engine.keys.KeyService;
 import io.whatnot.core.engine.keys.KeyWatchRequest;
+import io.whatnot.core.engine.keys.WriteTrail;
 import io.whatnot.core.model.Key;
 import io.whatnot.core.model.KeyCommand;
 import io.whatnot.core.model.KeyOperation;
@@ -132,6 +133,19 @@ final class Queues {
         } else {
             keys.read(caller, new KeyQuery.Read(operation), true, on(call, answer));
         }
+    }
+
+    WriteTrail trail() {
+        return keys.trail();
+    }
+
+    /** Runs an operation that writes, and notes it in the trail. */
+    void write(EtcdCall call, KeyCaller caller, KeyOperation operation, WriteTrail trail, Consumer<Result> answer) {
+        keys.write(
+                caller,
+                new KeyCommand.Write(keys.namespace(), caller.peer().user(), operation),
+                trail,
+                on(call, answer));
     }
 
     /** Runs an operation, and fails the call unless it succeeds. */

@@ -118,6 +118,6 @@ final class WatchCall implements EtcdCall.Listener<WatchRequest> {
 
     @Override
     public void cancelled() {
-        stream.close();
+        stream.close(call::finish);
     }
 }

@@ -88,4 +88,9 @@ final class ClusterMethodsTest {
                         .failure())
                 .startsWith("UNIMPLEMENTED");
     }
+
+    @Test
+    void anEmptyStoreHasASizeThatEtcdctlCanDivideBy() {
+        assertThat(status().getDbSize()).isPositive().isEqualTo(status().getDbSizeInUse());
+    }
 }

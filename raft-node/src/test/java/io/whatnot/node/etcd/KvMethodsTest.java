@@ -18,6 +18,7 @@ import io.whatnot.node.etcd.v3.Compare;
 import io.whatnot.node.etcd.v3.DeleteRangeRequest;
 import io.whatnot.node.etcd.v3.KeyValue;
 import io.whatnot.node.etcd.v3.PutRequest;
+import io.whatnot.node.etcd.v3.PutResponse;
 import io.whatnot.node.etcd.v3.RangeRequest;
 import io.whatnot.node.etcd.v3.RequestOp;
 import io.whatnot.node.etcd.v3.ResponseHeader;
@@ -267,5 +268,20 @@ final class KvMethodsTest {
                                                 .build()))
                         .isOpen())
                 .isTrue();
+    }
+
+    @Test
+    void aPutThatWaitsForALeaderIsDroppedWhenItsClientGivesUp() {
+        node.loseLeader();
+        TestCall late = node.call("KV/Put", putOf("a", "given up"));
+        node.pass(1_000);
+        late.cancel();
+        TestCall next = node.call("KV/Put", putOf("b", "awaited"));
+
+        node.lead();
+
+        next.answer(PutResponse.parser());
+        assertThat(node.keys()).containsExactly("b");
+        assertThat(late.isReleased).isTrue();
     }
 }

@@ -104,4 +104,17 @@ final class LeaseMethodsTest {
         assertThat(stream.take(LeaseKeepAliveResponse.parser())).isEmpty();
         assertThat(stream.error).isEqualTo(EtcdErrors.TIMED_OUT);
     }
+
+    @Test
+    void leasesAreListedInTheOrderInWhichTheyExpire() {
+        node.grant(1, 30);
+        node.grant(2, 10);
+        node.grant(3, 20);
+
+        assertThat(node.call("Lease/LeaseLeases", LeaseLeasesRequest.newBuilder())
+                        .answer(LeaseLeasesResponse.parser())
+                        .getLeasesList())
+                .extracting(LeaseStatus::getID)
+                .containsExactly(2L, 3L, 1L);
+    }
 }

@@ -88,6 +88,34 @@ final class LockMethodsTest {
     }
 
     @Test
+    void aCancelledCallWhosePutWasCommittedWithoutAnAnswerLeavesNoKey() {
+        node.commits = false;
+        TestCall cancelled = lock(0xa);
+        node.loseLeaderWhoseEntriesSurvive();
+        cancelled.cancel();
+        node.lead();
+        node.pass(1_000);
+
+        assertThat(node.keys()).isEmpty();
+        assertThat(cancelled.isReleased).isTrue();
+    }
+
+    @Test
+    void aCancelledCallWhosePutWasLostLeavesTheKeyOfItsRepetition() {
+        node.commits = false;
+        TestCall cancelled = lock(0xa);
+        node.loseLeader();
+        cancelled.cancel();
+        node.leadAtOnce();
+
+        assertThat(held(lock(0xa))).isEqualTo("job/a");
+        node.pass(1_000);
+
+        assertThat(cancelled.isReleased).isTrue();
+        assertThat(node.keys()).containsExactly("job/a");
+    }
+
+    @Test
     void aWaiterWhoseLeaseEndsFailsAtOnce() {
         held(lock(0xa));
         TestCall waiter = lock(0xb);

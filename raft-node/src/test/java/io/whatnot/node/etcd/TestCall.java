@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.whatnot.core.engine.keys.KeyCaller;
+import io.whatnot.core.wire.Peer;
 import io.whatnot.node.etcd.call.EtcdCall;
 import io.whatnot.node.etcd.call.EtcdError;
 import io.whatnot.node.etcd.call.EtcdMethod;
@@ -29,6 +30,9 @@ final class TestCall implements EtcdCall {
     private boolean hasEnded;
     private boolean hasRoom = true;
 
+    /** Whether the method has ended the call. Until then, a cancelled call counts against the limits. */
+    boolean isReleased;
+
     boolean isJson;
     boolean isPaused;
 
@@ -38,10 +42,10 @@ final class TestCall implements EtcdCall {
     Runnable gone = () -> {};
 
     /** @param settle runs the node until it has nothing more to do */
-    TestCall(Executor loop, Runnable settle, KeyCaller caller) {
+    TestCall(Executor loop, Runnable settle, boolean needsLeader) {
         this.loop = loop;
         this.settle = settle;
-        this.caller = caller;
+        this.caller = new KeyCaller(Peer.HERE, 1, needsLeader, this::isOpen);
     }
 
     @SuppressWarnings("unchecked")
@@ -67,9 +71,14 @@ final class TestCall implements EtcdCall {
     }
 
     void cancel() {
+        beginCancel();
+        settle.run();
+    }
+
+    /** Cancels, and gives the node no time yet. */
+    void beginCancel() {
         hasEnded = true;
         listener.cancelled();
-        settle.run();
     }
 
     void reads(boolean reads) {
@@ -168,11 +177,13 @@ final class TestCall implements EtcdCall {
 
     @Override
     public void finish() {
+        isReleased = true;
         hasEnded = true;
     }
 
     @Override
     public void fail(EtcdError failure) {
+        isReleased = true;
         if (!hasEnded) {
             hasEnded = true;
             error = failure;

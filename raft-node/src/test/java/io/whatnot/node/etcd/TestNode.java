@@ -7,9 +7,7 @@ import io.whatnot.core.engine.HeapBudget;
 import io.whatnot.core.engine.ManualExecutor;
 import io.whatnot.core.engine.ScriptedLog;
 import io.whatnot.core.engine.VirtualScheduler;
-import io.whatnot.core.engine.keys.KeyCaller;
 import io.whatnot.core.wire.GrpcWire;
-import io.whatnot.core.wire.Peer;
 import io.whatnot.node.access.Gatekeeper;
 import io.whatnot.node.etcd.call.EtcdMethod;
 import io.whatnot.node.etcd.v3.LeaseGrantRequest;
@@ -95,10 +93,23 @@ final class TestNode {
         settle();
     }
 
+    /** The same, but the next leader commits these entries. */
+    void loseLeaderWhoseEntriesSurvive() {
+        List<ScriptedLog.Appended> entries = List.copyOf(log.underWay);
+        loseLeader();
+        entries.forEach(entry -> log.apply(entry.bytes().toByteArray()));
+    }
+
     void lead() {
+        leadAtOnce();
+        pass(500);
+    }
+
+    /** No time passes, so no call is repeated yet. */
+    void leadAtOnce() {
         commits = true;
         log.listener().leading(++term, null);
-        pass(500);
+        settle();
     }
 
     /** Begins a call of a method such as {@code KV/Put}. */
@@ -107,7 +118,7 @@ final class TestNode {
     }
 
     TestCall open(String method, boolean needsLeader) {
-        return new TestCall(tasks, this::settle, new KeyCaller(Peer.HERE, 1, needsLeader))
+        return new TestCall(tasks, this::settle, needsLeader)
                 .begin(methods.stream()
                         .filter(each -> each.name().endsWith("." + method))
                         .findFirst()

@@ -1,5 +1,7 @@
 package io.whatnot.core.engine.keys;
 
+import static io.whatnot.core.engine.keys.KeyService.NO_LEADER;
+
 import io.whatnot.core.engine.Answer;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
@@ -13,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 abstract class KeyCall extends CallDeadlines.Call implements Answer.Sink {
     private static final long AGAIN_MILLIS_MIN = 10;
     private static final long AGAIN_MILLIS_MAX = 200;
-    private static final Refused NO_LEADER = new Refused(ErrorCode.UNAVAILABLE, KeyService.NO_LEADER);
 
     /** What the calls of a service have in common. */
     record Shared(
@@ -124,7 +125,9 @@ abstract class KeyCall extends CallDeadlines.Call implements Answer.Sink {
     private synchronized void sendAfter(long millis, Refused why) {
         waitsBecause = why;
         shared.scheduler.schedule(millis, () -> {
-            if (mayTryAgain()) {
+            if (!caller.waits().getAsBoolean()) {
+                end(why);
+            } else if (mayTryAgain()) {
                 send();
             }
         });

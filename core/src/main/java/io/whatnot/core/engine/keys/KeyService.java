@@ -3,6 +3,7 @@ package io.whatnot.core.engine.keys;
 import io.whatnot.core.engine.Answer;
 import io.whatnot.core.engine.HeapBudget;
 import io.whatnot.core.engine.ingress.DirectCalls;
+import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.KeyCommand;
 import io.whatnot.core.model.KeyQuery;
 import io.whatnot.core.model.Request;
@@ -16,6 +17,7 @@ import io.whatnot.core.time.Scheduler;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  * effect, so an election or an idle cached lease is usually a delay and not an error.
  */
 public final class KeyService {
-    /** The message of UNAVAILABLE while this node knows no leader. */
-    public static final String NO_LEADER = "this node knows no leader";
+    static final Refused NO_LEADER = new Refused(ErrorCode.UNAVAILABLE, "this node knows no leader");
 
     /** The longest time that a call takes. */
     public static final long CALL_MILLIS_MAX = 7_000;
@@ -69,6 +70,10 @@ public final class KeyService {
     private final ToldRevision told = new ToldRevision();
     private final KeyCall.Shared shared;
     private final KeyWatchHub hub;
+    private final WriteTrail.Open trails = new WriteTrail.Open();
+    private final LongAdder failedWrites = new LongAdder();
+    private final LongAdder leaderChanges = new LongAdder();
+    private volatile long termOfLastLeader;
     private volatile Clock clock;
 
     /**
@@ -100,10 +105,36 @@ public final class KeyService {
         return namespace;
     }
 
+    /** Whether a call or a stream was refused because this node knows no leader. */
+    @SuppressWarnings("ReferenceEquality") // only this node makes that refusal, and it never leaves the process
+    public static boolean isNoLeader(Result result) {
+        return result == NO_LEADER;
+    }
+
     /** Sends a command through the log. Its user must be the caller's. */
     public void write(KeyCaller caller, KeyCommand command, Consumer<Result> answer) {
-        Request request = request(command);
-        new KeyCall(shared, caller, answer) {
+        write(caller, request(command), answer);
+    }
+
+    /** Begins to note writes. The caller must close the trail. */
+    public WriteTrail trail() {
+        return trails.begin();
+    }
+
+    /** Like {@link #write(KeyCaller, KeyCommand, Consumer)}. If the command takes effect, the trail learns of it. */
+    public void write(KeyCaller caller, KeyCommand command, WriteTrail trail, Consumer<Result> answer) {
+        write(caller, new Request(0, 0, 0, List.of(), trail.mark, command), answer);
+    }
+
+    private void write(KeyCaller caller, Request request, Consumer<Result> answer) {
+        Consumer<Result> counted = result -> {
+            if (result instanceof Refused refused
+                    && (refused.code() == ErrorCode.TIMEOUT || refused.code() == ErrorCode.UNAVAILABLE)) {
+                failedWrites.increment();
+            }
+            answer.accept(result);
+        };
+        new KeyCall(shared, caller, counted) {
             @Override
             void send() {
                 calls.submit(request, caller.peer(), caller.connection(), this);
@@ -124,6 +155,31 @@ public final class KeyService {
     /** The number of watches on this node. */
     public int watchCount() {
         return hub.watchCount();
+    }
+
+    /** Whether this node has known no leader for so long that the streams that need one must end. */
+    public boolean hasLostLeader() {
+        return hub.hasLostLeader();
+    }
+
+    /** Why this node can't answer reads from its own state now; null if it can. */
+    public @Nullable Refused obstacleToOwnReads() {
+        State state = node.state();
+        if (state.isRecovering()) {
+            return state.recoveringRefusal();
+        }
+        Refused ofNode = node.obstacle();
+        return ofNode != null || state.keys().space(namespace) != null ? ofNode : keeper.whyMissing();
+    }
+
+    /** The writes since the start that could not be committed in time, or whose outcome stayed unknown. */
+    public long failedWrites() {
+        return failedWrites.sum();
+    }
+
+    /** How many leaders this node has seen since its start. */
+    public long leaderChanges() {
+        return leaderChanges.sum();
     }
 
     /** The Raft term as far as this node knows. Cheaper than {@link #status}. */
@@ -150,6 +206,11 @@ public final class KeyService {
         keeper.start();
     }
 
+    /** The node has executed the requests of an entry. */
+    public void executed(List<Request> requests, List<Result> results) {
+        trails.executed(requests, results);
+    }
+
     /** The node has applied an entry. */
     public void applied(State state, Applied applied) {
         hub.applied(state, applied);
@@ -174,6 +235,11 @@ public final class KeyService {
         hub.leaderIsKnown(isKnown);
         if (isKnown) {
             keeper.leaderIsKnown();
+            long term = node.term();
+            if (term != termOfLastLeader) {
+                termOfLastLeader = term;
+                leaderChanges.increment();
+            }
         }
     }
 

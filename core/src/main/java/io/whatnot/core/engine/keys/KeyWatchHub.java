@@ -122,7 +122,7 @@ final class KeyWatchHub {
         KeyWatcher watcher = new KeyWatcher(
                 caller, sink, quota, () -> Math.max(told.get(), state.get().revision()), this::announce);
         if (caller.needsLeader() && !knowsLeader) {
-            watcher.refuse(noLeader());
+            watcher.refuse(KeyService.NO_LEADER);
         }
         announce(watcher);
         return watcher;
@@ -137,6 +137,10 @@ final class KeyWatchHub {
             leaderLostNanos = scheduler.nanoTime();
         }
         knowsLeader = isKnown;
+    }
+
+    boolean hasLostLeader() {
+        return !knowsLeader && scheduler.nanoTime() - leaderLostNanos >= leaderlessNanosMax;
     }
 
     /** Ends all streams. */
@@ -247,6 +251,7 @@ final class KeyWatchHub {
             watcher.isAnnounced.set(false);
             if (watcher.isClosed() || watcher.refusal() != null) {
                 watches.end(watcher, watcher.refusal());
+                watches.guarded(watcher, watcher::reportGone);
             } else {
                 watches.watchers.add(watcher);
                 watches.ready.add(watcher);
@@ -344,13 +349,13 @@ final class KeyWatchHub {
         isTicking = false;
         wantTurn(); // which schedules the next tick
         boolean isProgressDue = ++ticks % (PROGRESS_MILLIS / TICK_MILLIS) == 0;
-        boolean lacksLeader = !knowsLeader && scheduler.nanoTime() - leaderLostNanos >= leaderlessNanosMax;
+        boolean lacksLeader = hasLostLeader();
         for (KeyWatcher watcher : watches.allWatchers()) {
             StreamFailure expiry = closed == null ? Greeting.expiry(watcher.caller.peer(), scheduler, now) : null;
             if (expiry != null) {
                 watches.end(watcher, new Refused(ErrorCode.UNAUTHENTICATED, expiry.message()));
             } else if (lacksLeader && watcher.caller.needsLeader()) {
-                watches.end(watcher, noLeader());
+                watches.end(watcher, KeyService.NO_LEADER);
             } else if (waiting.contains(watcher) && ++watcher.ticksWaited >= WAIT_MILLIS_MAX / TICK_MILLIS) {
                 watches.end(watcher, closed != null ? closed : tooFarBehind(now));
             } else if (isProgressDue && !watcher.wantingProgress.isEmpty()) {
@@ -365,10 +370,6 @@ final class KeyWatchHub {
                 ? unavailable("the namespace " + namespace + " is being created; try again")
                 : unavailable("this node has not applied revision " + told.get() + " within " + WAIT_MILLIS_MAX
                         + " ms; use another node");
-    }
-
-    private static Refused noLeader() {
-        return unavailable(KeyService.NO_LEADER);
     }
 
     private static Refused unavailable(String message) {

@@ -15,5 +15,10 @@ public interface KeyWatchStream {
     void resume();
 
     /** Ends all watches. The sink hears nothing of this. */
-    void close();
+    default void close() {
+        close(() -> {});
+    }
+
+    /** Ends all watches, and runs the task on the sink's thread when the node has forgotten the stream. */
+    void close(Runnable gone);
 }

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,7 @@ final class KeyWatcher implements KeyWatchStream {
     private final Consumer<KeyWatcher> announce;
     private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
     private final AtomicLong callBytes = new AtomicLong();
+    private final AtomicReference<@Nullable Runnable> gone = new AtomicReference<>();
     private volatile boolean isClosed;
     private volatile @Nullable Refused refusal;
 
@@ -104,7 +106,8 @@ final class KeyWatcher implements KeyWatchStream {
     }
 
     @Override
-    public void close() {
+    public void close(Runnable whenGone) {
+        gone.set(whenGone);
         isClosed = true;
         announce.accept(this);
     }
@@ -155,6 +158,13 @@ final class KeyWatcher implements KeyWatchStream {
         callBytes.addAndGet(-bytes);
         quota.dequeue(bytes);
         ticksWaited = 0;
+    }
+
+    void reportGone() {
+        Runnable task = gone.getAndSet(null);
+        if (task != null) {
+            task.run();
+        }
     }
 
     /** Discards all calls, also those that come later. */

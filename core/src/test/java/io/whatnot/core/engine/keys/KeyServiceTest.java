@@ -243,7 +243,7 @@ final class KeyServiceTest {
     @Test
     void withoutALeaderAHastyCallFailsAtOnceAndAPatientOneInTheEnd() {
         log.listener().following(null);
-        Result noLeader = new Result.Refused(ErrorCode.UNAVAILABLE, KeyService.NO_LEADER);
+        Result noLeader = KeyService.NO_LEADER;
 
         keys.write(PATIENT, put("a"), answers::add);
         keys.write(HASTY, put("b"), answers::add);

@@ -180,6 +180,19 @@ final class KeyWatchHubTest {
     }
 
     @Test
+    void aWatchFromTheNextRevisionHearsOfProgressOnlyOnceThatRevisionExists() {
+        RecordingSink client = node.open();
+        client.stream.create(new KeyWatchRequest(0, key("quiet"), 2, true, true, false, true, false));
+        client.read();
+
+        node.pass(KeyWatchHub.PROGRESS_MILLIS);
+        assertThat(client.read()).isEmpty();
+        node.apply(put("other"));
+        node.pass(KeyWatchHub.PROGRESS_MILLIS);
+        assertThat(client.read()).containsExactly("0 progress @2");
+    }
+
+    @Test
     void aWatchThatIsBehindHearsOfNoProgress() {
         RecordingSink client = node.open();
         client.stream.create(new KeyWatchRequest(0, key("a"), 0, true, true, false, true, false));
@@ -295,11 +308,11 @@ final class KeyWatchHubTest {
         node.pass(2 * WatchedKeys.ELECTION_MILLIS);
         node.hub.leaderIsKnown(false);
         assertThat(needy.read()).isEmpty();
-        assertThat(node.open(Peer.HERE, true).read()).containsExactly("UNAVAILABLE: " + KeyService.NO_LEADER);
+        assertThat(node.open(Peer.HERE, true).read()).containsExactly("UNAVAILABLE: " + KeyService.NO_LEADER.message());
 
         node.pass(WatchedKeys.ELECTION_MILLIS);
 
-        assertThat(needy.read()).containsExactly("UNAVAILABLE: " + KeyService.NO_LEADER);
+        assertThat(needy.read()).containsExactly("UNAVAILABLE: " + KeyService.NO_LEADER.message());
         assertThat(patient.read()).isEmpty();
     }
 

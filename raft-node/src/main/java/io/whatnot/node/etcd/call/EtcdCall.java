@@ -79,7 +79,8 @@ public interface EtcdCall extends Executor {
 
         /**
          * The call has ended, and not by {@code reply}, {@code finish} or {@code fail}: the client has cancelled or gone,
-         * its credentials have expired, or the node stops. Comes at most once, and nothing follows.
+         * its credentials have expired, or the node stops. Comes at most once, and nothing follows. The call
+         * counts against the limits until the method ends it, which it must do once the engine holds nothing of the call.
          */
         default void cancelled() {}
     }

@@ -13,6 +13,8 @@ public record EtcdError(Code code, String text) {
     /** The call has no credentials. A client that has a password logs in. */
     public static final EtcdError USER_NAME_IS_EMPTY = ofEtcd(Code.INVALID_ARGUMENT, "user name is empty");
 
+    public static final EtcdError NO_LEADER = ofEtcd(Code.UNAVAILABLE, "no leader");
+
     public static final EtcdError TOO_MANY_REQUESTS = ofEtcd(Code.RESOURCE_EXHAUSTED, "too many requests");
 
     /** An error that etcd has too. The text is without the beginning that all of these share. */

@@ -40,7 +40,7 @@ public record EtcdMethod<Q extends Message>(
         routes = List.copyOf(routes);
     }
 
-    /** A method with one request and one reply, which needs credentials and ignores that a client cancels. */
+    /** A method with one request and one reply, which needs credentials, and also answers a client that has cancelled. */
     public static <Q extends Message> EtcdMethod<Q> unary(
             String name, List<String> routes, Q request, Message reply, BiConsumer<EtcdCall, Q> handler) {
         return new EtcdMethod<>(

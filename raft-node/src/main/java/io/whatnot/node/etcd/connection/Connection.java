@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import io.grpc.Status.Code;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.whatnot.core.engine.keys.KeyCaller;
 import io.whatnot.core.wire.Peer;
 import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.core.wire.UnreadBytes;
@@ -51,16 +50,17 @@ public final class Connection implements UnreadBytes.Client {
     private static final EtcdError STOPPED = EtcdError.ofEtcd(Code.UNAVAILABLE, "server stopped");
 
     final Connections all;
+    final long id;
     final Credentials credentials;
     final Budget.Share replies;
 
     private final Budget.Share requests;
-    private final long id;
     private final Channel channel;
     private final InetSocketAddress remote;
     private final Output output;
     private final Set<OpenCall<?>> calls = new LinkedHashSet<>();
     private final Future<?> ticks;
+    private boolean isClosed;
     private volatile boolean isRoomWanted;
     private volatile long overdueBytes;
 
@@ -85,13 +85,24 @@ public final class Connection implements UnreadBytes.Client {
     public <Q extends Message> OpenCall<Q> open(
             EtcdMethod<Q> method, @Nullable String token, boolean needsLeader, CallTransport transport)
             throws RefusedCall {
+        try {
+            return admit(method, token, needsLeader, transport);
+        } catch (RefusedCall refused) {
+            all.outcomes.count(method, refused.error().code());
+            throw refused;
+        }
+    }
+
+    private <Q extends Message> OpenCall<Q> admit(
+            EtcdMethod<Q> method, @Nullable String token, boolean needsLeader, CallTransport transport)
+            throws RefusedCall {
         Peer peer = credentials.identify(token, method.needsCredentials());
         if (calls.size() >= CALLS_MAX) {
             all.overLimit(remote, "it has " + CALLS_MAX + " open calls on one connection");
             throw new RefusedCall(EtcdError.TOO_MANY_REQUESTS);
         }
         reserve(CALL_BYTES);
-        OpenCall<Q> call = new OpenCall<>(this, method, new KeyCaller(peer, id, needsLeader), transport);
+        OpenCall<Q> call = new OpenCall<>(this, method, peer, needsLeader, transport);
         calls.add(call);
         all.callsBegun.increment();
         return call;
@@ -166,6 +177,11 @@ public final class Connection implements UnreadBytes.Client {
     }
 
     void tick() {
+        if (isClosed) {
+            List.copyOf(calls).forEach(call -> call.tick(false));
+            stopTicksIfDone();
+            return;
+        }
         credentials.forget();
         if (credentials.hasCertificateExpired()) {
             close();
@@ -218,13 +234,18 @@ public final class Connection implements UnreadBytes.Client {
         }
     }
 
+    /** The calls count on until their methods have ended them, so that a new connection is no way round the limits. */
     void closed() {
-        ticks.cancel(false);
+        isClosed = true;
         overdueBytes = 0;
         all.node.engine().unread().forget(this);
-        for (OpenCall<?> call : List.copyOf(calls)) {
-            call.gone();
-            call.free();
+        List.copyOf(calls).forEach(OpenCall::gone);
+        stopTicksIfDone();
+    }
+
+    private void stopTicksIfDone() {
+        if (calls.isEmpty()) {
+            ticks.cancel(false);
         }
     }
 }

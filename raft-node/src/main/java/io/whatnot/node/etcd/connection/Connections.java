@@ -12,6 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,6 +27,7 @@ public final class Connections {
      * The parts of the node that connections use.
      *
      * @param needsCertificate whether each call needs a client certificate
+     * @param hasLostLeader whether the streams that need a leader must end
      * @param encoders writes the replies that are too large for an event loop
      */
     public record Node(
@@ -33,6 +35,7 @@ public final class Connections {
             Authenticator authenticator,
             Gatekeeper gatekeeper,
             boolean needsCertificate,
+            BooleanSupplier hasLostLeader,
             Scheduler clock,
             Executor encoders) {}
 
@@ -58,6 +61,7 @@ public final class Connections {
     final Node node;
     final Budget requests;
     final Budget replies;
+    final Outcomes outcomes = new Outcomes();
     final LongAdder callsBegun = new LongAdder();
     final LongAdder callsEnded = new LongAdder();
 
@@ -101,6 +105,10 @@ public final class Connections {
     public long openCalls() {
         long ended = callsEnded.sum();
         return callsBegun.sum() - ended;
+    }
+
+    public Outcomes outcomes() {
+        return outcomes;
     }
 
     /** The counters for the node's status. */

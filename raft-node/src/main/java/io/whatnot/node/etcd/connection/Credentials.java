@@ -7,6 +7,7 @@ import io.whatnot.node.access.TokenException;
 import io.whatnot.node.etcd.call.EtcdError;
 import java.net.InetAddress;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Objects;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -43,7 +44,10 @@ final class Credentials {
      */
     Peer identify(@Nullable String token, boolean isRequired) throws RefusedCall {
         if (hasCertificateExpired()) {
-            throw new RefusedCall(Code.UNAUTHENTICATED, "the client's certificate has expired; connect with a new one");
+            throw new RefusedCall(
+                    Code.UNAUTHENTICATED,
+                    "the client's certificate has expired, at " + Instant.ofEpochMilli(certificateEndMillis)
+                            + "; connect with a new one");
         }
         Peer peer = lastPeer;
         if (peer == null || !Objects.equals(token, lastToken) || !isValid(peer) || lacksUser(peer)) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.Status.Code;
 import io.whatnot.core.engine.keys.KeyCaller;
+import io.whatnot.core.wire.Peer;
 import io.whatnot.node.etcd.call.EtcdCall;
 import io.whatnot.node.etcd.call.EtcdError;
 import io.whatnot.node.etcd.call.EtcdMethod;
@@ -36,7 +37,7 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
         /** The only request has not arrived. */
         ARRIVING,
         RUNNING,
-        /** The client has gone, but the engine may still hold its request. Cancelling must not get round the limits. */
+        /** The client has gone, but the engine may still hold its work. Cancelling must not get round the limits. */
         ABANDONED,
         ENDED
     }
@@ -53,14 +54,14 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
 
     private volatile boolean isRoomWanted;
     private Listener<Q> listener = request -> {};
-    private Phase phase;
+    private volatile Phase phase;
     private int secondsInPhase;
     private long reservedBytes = Connection.CALL_BYTES;
 
-    OpenCall(Connection connection, EtcdMethod<Q> method, KeyCaller caller, CallTransport transport) {
+    OpenCall(Connection connection, EtcdMethod<Q> method, Peer peer, boolean needsLeader, CallTransport transport) {
         this.connection = connection;
         this.method = method;
-        this.caller = caller;
+        this.caller = new KeyCaller(peer, connection.id, needsLeader, this::isOpen);
         this.transport = transport;
         this.replies = new Replies(connection, transport, this::drained);
         this.stream = method.shape() == Shape.BOTH_STREAM ? new Requests<>(this, connection, transport) : null;
@@ -128,7 +129,7 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
     /** Ends the call without its method. */
     public void abort(EtcdError error) {
         if (isOpen()) {
-            cancel();
+            cancel(error.code());
             replies.add(Item.end(error));
         }
     }
@@ -136,7 +137,7 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
     /** The transport has finished with the call: all has been sent, or the client has cancelled. */
     public void gone() {
         if (isOpen()) {
-            cancel();
+            cancel(Code.CANCELLED);
         }
         replies.close();
         if (phase == Phase.ENDED) {
@@ -266,6 +267,8 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
         if (isOpen()) {
             if (item.isLast()) {
                 enter(Phase.ENDED);
+                EtcdError error = item.error();
+                connection.all.outcomes.count(method, error == null ? Code.OK : error.code());
             }
             replies.add(item);
             return;
@@ -302,6 +305,8 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
                     Code.DEADLINE_EXCEEDED, "the request has not arrived within " + REQUEST_SECONDS_MAX + " s"));
         } else if (phase == Phase.RUNNING && isLasting() && !isAllowed()) {
             abort(EXPIRED);
+        } else if (phase == Phase.RUNNING && method.shape() != Shape.UNARY && lacksLeader()) {
+            abort(EtcdError.NO_LEADER);
         } else if (phase == Phase.ABANDONED && secondsInPhase > ANSWER_SECONDS_MAX) {
             endAbandoned();
         }
@@ -311,6 +316,10 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
     /** Whether it is a stream, or waits for a lock. Other calls get their answer, because their write may be done. */
     boolean isLasting() {
         return method.shape() != Shape.UNARY || secondsInPhase > ANSWER_SECONDS_MAX;
+    }
+
+    private boolean lacksLeader() {
+        return caller.needsLeader() && connection.all.node.hasLostLeader().getAsBoolean();
     }
 
     private boolean isAllowed() {
@@ -329,8 +338,9 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
         secondsInPhase = 0;
     }
 
-    private void cancel() {
-        enter(phase == Phase.RUNNING && !isLasting() ? Phase.ABANDONED : Phase.ENDED);
+    private void cancel(Code outcome) {
+        connection.all.outcomes.count(method, outcome);
+        enter(phase == Phase.RUNNING ? Phase.ABANDONED : Phase.ENDED);
         tell(Listener::cancelled);
     }
 
@@ -341,7 +351,7 @@ public final class OpenCall<Q extends Message> implements EtcdCall {
         }
     }
 
-    void free() {
+    private void free() {
         connection.release(reservedBytes);
         reservedBytes = 0;
         if (stream != null) {

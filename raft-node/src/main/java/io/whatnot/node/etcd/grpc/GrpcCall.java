@@ -14,11 +14,12 @@ import io.whatnot.node.etcd.call.EtcdMethod.Shape;
 import io.whatnot.node.etcd.connection.CallTransport;
 import io.whatnot.node.etcd.connection.Connection;
 import io.whatnot.node.etcd.connection.OpenCall;
+import io.whatnot.node.etcd.connection.PlainStream;
 import io.whatnot.node.etcd.connection.RefusedCall;
 import org.jspecify.annotations.Nullable;
 
 /** Carries one call over its HTTP/2 stream. Runs on the connection's event loop, except for {@link #write}. */
-final class GrpcCall<Q extends Message> implements CallTransport {
+final class GrpcCall<Q extends Message> implements CallTransport, PlainStream.Reader {
     private final GrpcConnection http2;
     private final Http2Stream stream;
     private final EtcdMethod<Q> method;
@@ -53,8 +54,8 @@ final class GrpcCall<Q extends Message> implements CallTransport {
         call.start();
     }
 
-    /** Returns how many of the bytes the client may send again at once. */
-    int received(ByteBuf bytes, boolean isLast) {
+    @Override
+    public int received(ByteBuf bytes, boolean isLast) {
         int size = bytes.readableBytes();
         if (waiting == null) {
             read(bytes);
@@ -68,8 +69,8 @@ final class GrpcCall<Q extends Message> implements CallTransport {
         return size - left;
     }
 
-    /** The client has cancelled the call or gone, or both sides have ended the stream. */
-    void closed() {
+    @Override
+    public void closed() {
         if (!hasEnded) {
             stopReading();
             call.gone();

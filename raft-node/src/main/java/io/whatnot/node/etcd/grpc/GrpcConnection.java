@@ -6,6 +6,9 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionDecoder;
 import io.netty.handler.codec.http2.Http2ConnectionEncoder;
@@ -17,6 +20,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.whatnot.node.etcd.connection.Connection;
+import io.whatnot.node.etcd.connection.PlainStream;
 import io.whatnot.node.etcd.connection.RefusedCall;
 import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
@@ -25,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One HTTP/2 connection, with a {@link GrpcCall} for each stream. Netty does the framing and the flow control. */
+/**
+ * One HTTP/2 connection, with a {@link GrpcCall} for each stream of gRPC. It passes other streams on. Netty does the
+ * framing and the flow control.
+ */
 public final class GrpcConnection extends Http2ConnectionHandler implements GrpcMessages.Memory {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcConnection.class);
 
@@ -34,6 +41,7 @@ public final class GrpcConnection extends Http2ConnectionHandler implements Grpc
 
     private final Connection client;
     private final GrpcMethods methods;
+    private final PlainStream.Server others;
     private final Http2Connection.PropertyKey calls = connection().newKey();
 
     @SuppressWarnings("NullAway.Init") // set when Netty adds the handler
@@ -46,18 +54,20 @@ public final class GrpcConnection extends Http2ConnectionHandler implements Grpc
             Http2ConnectionEncoder encoder,
             Http2Settings settings,
             Connection client,
-            GrpcMethods methods) {
+            GrpcMethods methods,
+            PlainStream.Server others) {
         super(decoder, encoder, settings);
         this.client = client;
         this.methods = methods;
+        this.others = others;
         Streams streams = new Streams();
         decoder.frameListener(streams);
         connection().addListener(streams);
     }
 
-    /** Adds the handlers for gRPC to a connection. */
-    public static void serve(Channel channel, Connection client, GrpcMethods methods) {
-        GrpcConnection http2 = new Http2Setup(client, methods).create();
+    /** Adds the handlers for HTTP/2 to a connection. */
+    public static void serve(Channel channel, Connection client, GrpcMethods methods, PlainStream.Server others) {
+        GrpcConnection http2 = new Http2Setup(client, methods, others).create();
         channel.pipeline().addLast(new SmallWrites(), new Liveness(http2), http2);
     }
 
@@ -153,10 +163,21 @@ public final class GrpcConnection extends Http2ConnectionHandler implements Grpc
         return encoder().writeData(context, stream.id(), bytes, 0, false, context.newPromise());
     }
 
-    /** Ends a call. A client that still sends is then told to stop (RFC 9113, section 8.1). */
+    ChannelPromise newPromise() {
+        return context.newPromise();
+    }
+
     ChannelFuture end(Http2Stream stream, Http2Headers trailers) {
+        return ended(stream, encoder().writeHeaders(context, stream.id(), trailers, 0, true, context.newPromise()));
+    }
+
+    ChannelFuture end(Http2Stream stream, ByteBuf last) {
+        return ended(stream, encoder().writeData(context, stream.id(), last, 0, true, context.newPromise()));
+    }
+
+    /** A client that still sends after the end of its response is told to stop (RFC 9113, section 8.1). */
+    private ChannelFuture ended(Http2Stream stream, ChannelFuture written) {
         flushSoon();
-        ChannelFuture written = encoder().writeHeaders(context, stream.id(), trailers, 0, true, context.newPromise());
         if (stream.state().remoteSideOpen()) {
             written.addListener(done -> later(() -> {
                 if (stream.state().remoteSideOpen()) {
@@ -205,9 +226,10 @@ public final class GrpcConnection extends Http2ConnectionHandler implements Grpc
                 short weight,
                 boolean isExclusive,
                 int padding,
-                boolean isLast) {
+                boolean isLast)
+                throws Http2Exception {
             Http2Stream stream = connection().stream(id);
-            GrpcCall<?> call = stream.getProperty(calls);
+            PlainStream.Reader call = stream.getProperty(calls);
             if (call == null && !stream.isHeadersSent()) {
                 call = begin(stream, headers);
             }
@@ -216,10 +238,14 @@ public final class GrpcConnection extends Http2ConnectionHandler implements Grpc
             }
         }
 
-        private @Nullable GrpcCall<?> begin(Http2Stream stream, Http2Headers headers) {
+        private PlainStream.@Nullable Reader begin(Http2Stream stream, Http2Headers headers) throws Http2Exception {
             if (!GrpcHeaders.isGrpc(headers)) {
-                end(stream, GrpcHeaders.notGrpc());
-                return null;
+                HttpRequest request = GrpcHeaders.plainRequest(stream.id(), headers);
+                boolean wantsBody = !request.method().equals(HttpMethod.HEAD);
+                PlainStream.Reader reader =
+                        others.begin(request, new PlainResponses(GrpcConnection.this, stream, wantsBody));
+                stream.setProperty(calls, reader);
+                return reader;
             }
             try {
                 GrpcHeaders.requireUncompressed(headers);
@@ -236,13 +262,13 @@ public final class GrpcConnection extends Http2ConnectionHandler implements Grpc
 
         @Override
         public int onDataRead(ChannelHandlerContext ignored, int id, ByteBuf bytes, int padding, boolean isLast) {
-            GrpcCall<?> call = connection().stream(id).getProperty(calls);
+            PlainStream.Reader call = connection().stream(id).getProperty(calls);
             return padding + (call == null ? bytes.readableBytes() : call.received(bytes, isLast));
         }
 
         @Override
         public void onStreamClosed(Http2Stream stream) {
-            GrpcCall<?> call = stream.removeProperty(calls);
+            PlainStream.Reader call = stream.removeProperty(calls);
             if (call != null) {
                 call.closed();
             }

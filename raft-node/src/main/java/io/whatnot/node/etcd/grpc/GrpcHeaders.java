@@ -4,9 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grpc.Status.Code;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.HttpConversionUtil;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
 import io.whatnot.node.etcd.call.EtcdError;
@@ -18,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class GrpcHeaders {
     private static final AsciiString GRPC = AsciiString.cached("application/grpc");
     private static final AsciiString ENCODING = AsciiString.cached("grpc-encoding");
+    private static final AsciiString ACCEPT_ENCODING = AsciiString.cached("grpc-accept-encoding");
+    private static final AsciiString IDENTITY = AsciiString.cached("identity");
     private static final AsciiString STATUS = AsciiString.cached("grpc-status");
     private static final AsciiString MESSAGE = AsciiString.cached("grpc-message");
     private static final AsciiString TOKEN = AsciiString.cached("token");
@@ -43,7 +49,7 @@ final class GrpcHeaders {
 
     static void requireUncompressed(Http2Headers request) throws RefusedCall {
         CharSequence encoding = request.get(ENCODING);
-        if (encoding != null && !AsciiString.contentEquals(encoding, "identity")) {
+        if (encoding != null && !AsciiString.contentEquals(encoding, IDENTITY)) {
             throw new RefusedCall(
                     Code.UNIMPLEMENTED, "this node does not read the encoding " + encoding + "; turn compression off");
         }
@@ -67,15 +73,19 @@ final class GrpcHeaders {
         Http2Headers trailers = new DefaultHttp2Headers(false);
         if (!hadReply) {
             trailers.status(HttpResponseStatus.OK.codeAsText()).add(HttpHeaderNames.CONTENT_TYPE, GRPC);
+            trailers.add(ACCEPT_ENCODING, IDENTITY); // a client whose compression is refused learns what to use
         }
         trailers.addInt(STATUS, (error == null ? Code.OK : error.code()).value());
         return error == null ? trailers : trailers.add(MESSAGE, percentEncoded(error.text()));
     }
 
-    /** The answer to a request that is no call of gRPC. */
-    static Http2Headers notGrpc() {
-        EtcdError error = new EtcdError(Code.INTERNAL, "HTTP/2 is only for gRPC here; send JSON by HTTP/1.1");
-        return trailers(error, true).status(HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE.codeAsText());
+    /** Reads the head of a request that is no call of gRPC. If it is malformed, only its stream fails. */
+    static HttpRequest plainRequest(int stream, Http2Headers request) throws Http2Exception {
+        try {
+            return HttpConversionUtil.toHttpRequest(stream, request, true);
+        } catch (IllegalArgumentException | NullPointerException malformed) { // Netty throws both for missing parts
+            throw Http2Exception.streamError(stream, Http2Error.PROTOCOL_ERROR, malformed, "the request is malformed");
+        }
     }
 
     private static String percentEncoded(String text) {

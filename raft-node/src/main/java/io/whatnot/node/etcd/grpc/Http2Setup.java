@@ -13,6 +13,7 @@ import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.whatnot.core.wire.Tokens;
 import io.whatnot.node.etcd.connection.CallTransport;
 import io.whatnot.node.etcd.connection.Connection;
+import io.whatnot.node.etcd.connection.PlainStream;
 
 /** The settings of Netty's HTTP/2 codec for one connection. */
 final class Http2Setup extends AbstractHttp2ConnectionHandlerBuilder<GrpcConnection, Http2Setup> {
@@ -21,10 +22,12 @@ final class Http2Setup extends AbstractHttp2ConnectionHandlerBuilder<GrpcConnect
 
     private final Connection client;
     private final GrpcMethods methods;
+    private final PlainStream.Server others;
 
-    Http2Setup(Connection client, GrpcMethods methods) {
+    Http2Setup(Connection client, GrpcMethods methods, PlainStream.Server others) {
         this.client = client;
         this.methods = methods;
+        this.others = others;
     }
 
     GrpcConnection create() {
@@ -36,7 +39,8 @@ final class Http2Setup extends AbstractHttp2ConnectionHandlerBuilder<GrpcConnect
                 .flowController(new DefaultHttp2LocalFlowController(
                         http2, DefaultHttp2LocalFlowController.DEFAULT_WINDOW_UPDATE_RATIO, true));
         http2.remote().maxActiveStreams(STREAMS_MAX); // also for a client that never confirms the settings
-        // Honest clients cancel many calls. A cancelled call counts against our own limits until it is answered.
+        // Honest clients cancel many calls. A cancelled call or stream counts against our own limits until it has
+        // ended.
         return connection(http2)
                 .decoderEnforceMaxRstFramesPerWindow(0, 0)
                 .encoderEnforceMaxRstFramesPerWindow(0, 0)
@@ -51,6 +55,6 @@ final class Http2Setup extends AbstractHttp2ConnectionHandlerBuilder<GrpcConnect
     @Override
     protected GrpcConnection build(
             Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings settings) {
-        return new GrpcConnection(decoder, encoder, settings, client, methods);
+        return new GrpcConnection(decoder, encoder, settings, client, methods, others);
     }
 }

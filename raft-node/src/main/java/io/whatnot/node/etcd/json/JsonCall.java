@@ -5,7 +5,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
@@ -30,8 +30,9 @@ final class JsonCall<Q extends Message> implements CallTransport {
     /** A reply is nested a little deeper than its request. */
     private static final int REPLY_DEPTH_MAX = 200;
 
-    private final JsonExchanges exchanges;
-    private final Channel channel;
+    private static final String PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";
+
+    private final Exchange exchange;
     private final Connection connection;
     private final EtcdMethod<Q> method;
     private final boolean isChunked;
@@ -46,10 +47,8 @@ final class JsonCall<Q extends Message> implements CallTransport {
     private boolean hasResponded;
     private @Nullable ChannelFuture wholeResponse;
 
-    JsonCall(JsonExchanges exchanges, Channel channel, Connection connection, EtcdMethod<Q> method, HttpRequest request)
-            throws RefusedCall {
-        this.exchanges = exchanges;
-        this.channel = channel;
+    JsonCall(Exchange exchange, Connection connection, EtcdMethod<Q> method, HttpRequest request) throws RefusedCall {
+        this.exchange = exchange;
         this.connection = connection;
         this.method = method;
         this.isChunked = !request.protocolVersion().equals(HttpVersion.HTTP_1_0);
@@ -64,6 +63,13 @@ final class JsonCall<Q extends Message> implements CallTransport {
 
     void start() {
         call.start();
+    }
+
+    /** The client has left this call, though it may keep its connection. */
+    void gone() {
+        isEnded = true;
+        release();
+        call.gone();
     }
 
     /** Reads a piece of the body. Returns false if some of it must wait until the method wants another request. */
@@ -122,27 +128,32 @@ final class JsonCall<Q extends Message> implements CallTransport {
     @Override
     public void readRequest() {
         wantsRequest = true;
-        exchanges.proceed();
+        exchange.proceed();
     }
 
     @Override
     public void write(ByteString encodedReply) {
+        if (method.name().equals(JsonRoutes.METRICS)) {
+            ByteBuf text = Unpooled.wrappedBuffer(encodedReply.toByteArray());
+            wholeResponse = exchange.write(Responses.whole(HttpResponseStatus.OK, PROMETHEUS_TEXT, text));
+            return;
+        }
         Message reply = decode(encodedReply);
         int expectedBytes = encodedReply.size() + encodedReply.size() / 2 + 256;
         if (method.shape() == Shape.UNARY) {
             ByteBuf whole =
-                    JsonWriter.object(channel.alloc(), expectedBytes, false, json -> JsonWriter.fields(json, reply));
-            wholeResponse = channel.writeAndFlush(Responses.json(HttpResponseStatus.OK, whole));
+                    JsonWriter.object(exchange.buffers(), expectedBytes, false, json -> JsonWriter.fields(json, reply));
+            wholeResponse = exchange.write(Responses.json(HttpResponseStatus.OK, whole));
             return;
         }
-        ByteBuf chunk = JsonWriter.object(channel.alloc(), expectedBytes, true, json -> {
+        ByteBuf chunk = JsonWriter.object(exchange.buffers(), expectedBytes, true, json -> {
             json.writeObjectPropertyStart("result");
             JsonWriter.fields(json, reply);
             json.writeEndObject();
         });
         beginStream(HttpResponseStatus.OK);
         unsentChunks.incrementAndGet();
-        channel.writeAndFlush(new DefaultHttpContent(chunk)).addListener(sent -> {
+        exchange.write(new DefaultHttpContent(chunk)).addListener(sent -> {
             if (unsentChunks.decrementAndGet() == 0) {
                 call.execute(call::drained); // not within the write, which the call has yet to count
             }
@@ -163,7 +174,7 @@ final class JsonCall<Q extends Message> implements CallTransport {
     private void beginStream(HttpResponseStatus status) {
         if (!hasResponded) {
             hasResponded = true;
-            channel.write(Responses.beginningOfStream(status, isChunked));
+            exchange.write(Responses.beginningOfStream(status, isChunked));
         }
     }
 
@@ -173,9 +184,9 @@ final class JsonCall<Q extends Message> implements CallTransport {
         lastWrite(error)
                 .addListener(sent -> call.execute(() -> {
                     call.gone();
-                    exchanges.responded(sent.isSuccess());
+                    exchange.responded(sent.isSuccess());
                 }));
-        exchanges.proceed();
+        exchange.proceed();
     }
 
     private ChannelFuture lastWrite(@Nullable EtcdError error) {
@@ -184,13 +195,13 @@ final class JsonCall<Q extends Message> implements CallTransport {
         }
         if (error == null) {
             beginStream(HttpResponseStatus.OK);
-            return channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
+            return exchange.write(LastHttpContent.EMPTY_LAST_CONTENT);
         }
         if (method.shape() == Shape.UNARY) {
-            return channel.writeAndFlush(Responses.error(error));
+            return exchange.write(Responses.error(error));
         }
         beginStream(Responses.status(error.code()));
-        return channel.writeAndFlush(new DefaultLastHttpContent(Responses.errorInStream(error)));
+        return exchange.write(new DefaultLastHttpContent(Responses.errorInStream(error)));
     }
 
     @Override

@@ -1,9 +1,11 @@
 package io.whatnot.node.etcd.json;
 
 import io.grpc.Status.Code;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.CodecException;
@@ -37,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * Serves the requests of one HTTP/1.1 connection, one after the other. It reads on during a call, to notice when the
  * client leaves, and stops reading only while something that it has read must wait.
  */
-public final class JsonExchanges extends ChannelInboundHandlerAdapter {
+public final class JsonExchanges extends ChannelInboundHandlerAdapter implements Exchange {
     private static final Logger LOG = LoggerFactory.getLogger(JsonExchanges.class);
 
     /** The time for the headers of the first request, and for the rest of a body that nobody needs. */
@@ -87,8 +89,19 @@ public final class JsonExchanges extends ChannelInboundHandlerAdapter {
         }
     }
 
+    @Override
+    public ByteBufAllocator buffers() {
+        return channel.alloc();
+    }
+
+    @Override
+    public ChannelFuture write(HttpObject part) {
+        return channel.writeAndFlush(part);
+    }
+
     /** Handles what has arrived, as far as nothing must wait. */
-    void proceed() {
+    @Override
+    public void proceed() {
         if (isProceeding) {
             return;
         }
@@ -141,7 +154,7 @@ public final class JsonExchanges extends ChannelInboundHandlerAdapter {
             return;
         }
         try {
-            JsonCall<?> begun = new JsonCall<>(this, channel, connection, routes.method(request), request);
+            JsonCall<?> begun = new JsonCall<>(this, connection, routes.method(request), request);
             call = begun;
             if (awaitsConsent) {
                 channel.writeAndFlush(new DefaultFullHttpResponse(
@@ -149,7 +162,7 @@ public final class JsonExchanges extends ChannelInboundHandlerAdapter {
             }
             begun.start();
         } catch (RefusedCall refused) {
-            respond(Responses.error(refused.error()), !awaitsConsent);
+            respond(routes.refusal(request, refused.error()), !awaitsConsent);
         }
     }
 
@@ -169,7 +182,8 @@ public final class JsonExchanges extends ChannelInboundHandlerAdapter {
     }
 
     /** The whole response has left. The rest of the body is dropped: a close could keep the client from reading. */
-    void responded(boolean isSent) {
+    @Override
+    public void responded(boolean isSent) {
         forgetCall();
         isResponding = false;
         if (!isSent) {

@@ -1,21 +1,17 @@
 package io.whatnot.node.etcd.json;
 
 import io.grpc.Status.Code;
-import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.whatnot.node.etcd.call.EtcdError;
 import io.whatnot.node.etcd.call.EtcdMethod;
 import io.whatnot.node.etcd.connection.RefusedCall;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,24 +22,25 @@ import org.jspecify.annotations.Nullable;
  * Origin} with each POST, and this port has no pages. So each call with that header is refused.
  */
 public final class JsonRoutes {
+    public static final String METRICS = "/metrics";
+
     private static final List<String> VERSIONS = List.of("/v3", "/v3beta");
     private static final int QUOTED_CHARACTERS_MAX = 100;
 
     /**
-     * What the node says about itself.
+     * What the port serves besides etcd's API.
      *
      * @param etcdVersion the version of etcd whose API it serves
-     * @param problem why it can't serve calls now; empty if it can
-     * @param isFull whether it refuses writes for lack of space
+     * @param metrics has the name {@link #METRICS}, and replies with the text of the page. It is a method, so that it has the
+     *     credentials and the limits of a call
      */
-    public record About(
-            String etcdVersion, String ownVersion, Supplier<Optional<String>> problem, BooleanSupplier isFull) {}
+    public record Pages(String etcdVersion, String ownVersion, HealthPages health, EtcdMethod<?> metrics) {}
 
     private final Map<String, EtcdMethod<?>> methods = new HashMap<>();
-    private final About about;
+    private final Pages pages;
 
-    public JsonRoutes(List<EtcdMethod<?>> all, About about) {
-        this.about = about;
+    public JsonRoutes(List<EtcdMethod<?>> all, Pages pages) {
+        this.pages = pages;
         for (EtcdMethod<?> method : all) {
             VERSIONS.forEach(version -> method.routes().forEach(route -> methods.put(version + route, method)));
         }
@@ -52,27 +49,39 @@ public final class JsonRoutes {
     /** The response to a request for version or health; null for other requests. */
     @Nullable
     FullHttpResponse page(HttpRequest request) {
-        if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
+        if (!isGet(request)) {
             return null;
         }
-        return switch (path(request)) {
-            case "/version" -> version();
-            case "/health" -> health(request.uri());
-            case "/livez" -> text(Optional.empty());
-            case "/readyz" -> text(about.problem.get());
-            default -> null;
-        };
+        String path = path(request);
+        List<String> query = List.of(request.uri().substring(path.length()).split("[?&]", -1));
+        return path.equals("/version") ? version() : pages.health.at(path, query);
+    }
+
+    private static boolean isGet(HttpRequest request) {
+        return request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
+    }
+
+    /** The response to a call that was refused before it began. A monitor gets HTTP's status for missing credentials. */
+    FullHttpResponse refusal(HttpRequest request, EtcdError error) {
+        return path(request).equals(METRICS) && error.equals(EtcdError.USER_NAME_IS_EMPTY)
+                ? Responses.error(new EtcdError(
+                        Code.UNAUTHENTICATED,
+                        METRICS + " needs a user that the cluster knows: send a client certificate, or a token"))
+                : Responses.error(error);
     }
 
     EtcdMethod<?> method(HttpRequest request) throws RefusedCall {
         String path = path(request);
+        if (path.equals(METRICS) && isGet(request)) {
+            return pages.metrics;
+        }
         EtcdMethod<?> method = methods.get(path);
         if (method == null) {
             throw new RefusedCall(
                     Code.NOT_FOUND,
                     "the path " + path.substring(0, Math.min(path.length(), QUOTED_CHARACTERS_MAX))
-                            + " does not exist. This port serves etcd's API below /v3, and /version, /health, /livez"
-                            + " and /readyz; metrics and the console are at listen.http");
+                            + " does not exist. This port serves etcd's API below /v3, and /version, /health, /livez,"
+                            + " /readyz and /metrics; the console is at listen.http");
         }
         if (!request.method().equals(HttpMethod.POST)) {
             throw new RefusedCall(Code.UNIMPLEMENTED, path + " takes only POST, and there is no WebSocket");
@@ -96,31 +105,9 @@ public final class JsonRoutes {
 
     private FullHttpResponse version() {
         return Responses.json(HttpResponseStatus.OK, json -> {
-            json.writeStringProperty("etcdserver", about.etcdVersion);
-            json.writeStringProperty("etcdcluster", about.etcdVersion);
-            json.writeStringProperty("whatnot", about.ownVersion);
+            json.writeStringProperty("etcdserver", pages.etcdVersion);
+            json.writeStringProperty("etcdcluster", pages.etcdVersion);
+            json.writeStringProperty("whatnot", pages.ownVersion);
         });
-    }
-
-    /** With {@code serializable=true}, as in a liveness probe, only the process counts, and not the cluster. */
-    private FullHttpResponse health(String uri) {
-        Optional<String> problem = uri.contains("serializable=true") ? Optional.empty() : about.problem.get();
-        boolean lacksSpace = !uri.contains("exclude=NOSPACE") && about.isFull.getAsBoolean();
-        String reason = lacksSpace ? "ALARM NOSPACE" : problem.orElse("");
-        return Responses.json(status(reason.isEmpty()), json -> {
-            json.writeStringProperty("health", String.valueOf(reason.isEmpty()));
-            json.writeStringProperty("reason", reason);
-        });
-    }
-
-    private static FullHttpResponse text(Optional<String> problem) {
-        return Responses.whole(
-                status(problem.isEmpty()),
-                "text/plain; charset=utf-8",
-                Unpooled.copiedBuffer(problem.orElse("ok") + "\n", StandardCharsets.UTF_8));
-    }
-
-    private static HttpResponseStatus status(boolean isWell) {
-        return isWell ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
     }
 }

@@ -5,6 +5,7 @@ import io.netty.handler.ssl.SslContext;
 import io.whatnot.core.engine.Engine;
 import io.whatnot.core.engine.HeapBudget;
 import io.whatnot.core.engine.keys.KeyService;
+import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.node.access.Authenticator;
@@ -13,6 +14,7 @@ import io.whatnot.node.config.NodeConfig;
 import io.whatnot.node.etcd.EtcdMethods;
 import io.whatnot.node.etcd.call.EtcdMethod;
 import io.whatnot.node.etcd.connection.Connections;
+import io.whatnot.node.etcd.json.HealthPages;
 import io.whatnot.node.etcd.json.JsonRoutes;
 import io.whatnot.node.net.BoundedListener;
 import io.whatnot.node.net.GrowingPool;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,6 +67,7 @@ public final class EtcdPort implements AutoCloseable {
                         new Authenticator(config.cluster(), node.hosts, node.methods.gatekeeper()),
                         node.methods.gatekeeper(),
                         config.tls() != null && config.tls().clientsShow(),
+                        keys::hasLostLeader,
                         scheduler,
                         encoders),
                 Connections.Limits.ofHeap(HeapBudget.own().heapBytes()));
@@ -76,11 +80,7 @@ public final class EtcdPort implements AutoCloseable {
                     BoundedListener.forEtcd(config.connectionsMax(), engine::connectionRefused),
                     connections,
                     methods,
-                    new JsonRoutes.About(
-                            EtcdMethods.VERSION,
-                            node.version,
-                            this::problem,
-                            () -> keys.status().isFull()));
+                    new JsonRoutes(methods, pages(node)));
         } catch (IOException e) {
             encoders.shutdown();
             throw new IOException(
@@ -99,6 +99,18 @@ public final class EtcdPort implements AutoCloseable {
                     + " that. Set raft.log to rocksdb unless the keys can be thrown away; see docs/etcd.md");
         }
         watchRevisions();
+    }
+
+    private JsonRoutes.Pages pages(Node node) {
+        BooleanSupplier isLearner = () -> node.methods.members().get().stream()
+                .anyMatch(member -> member.isLearner() && member.name().equals(node.methods.name()));
+        HealthPages health = new HealthPages(new HealthPages.Node(
+                this::problem,
+                () -> Optional.ofNullable(keys.obstacleToOwnReads()).map(Refused::message),
+                () -> keys.status().isFull(),
+                isLearner));
+        EtcdMetrics metrics = new EtcdMetrics(engine, keys, connections.outcomes(), isLearner);
+        return new JsonRoutes.Pages(EtcdMethods.VERSION, node.version, health, metrics.method(encoders));
     }
 
     private Optional<String> problem() {

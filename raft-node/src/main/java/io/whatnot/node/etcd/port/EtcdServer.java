@@ -45,12 +45,11 @@ final class EtcdServer implements AutoCloseable {
             BoundedListener listener,
             Connections connections,
             List<EtcdMethod<?>> methods,
-            JsonRoutes.About about)
+            JsonRoutes routes)
             throws IOException {
         this.connections = connections;
         this.listener = listener;
         GrpcMethods grpc = new GrpcMethods(methods);
-        JsonRoutes routes = new JsonRoutes(methods, about);
         ChannelFuture bound = listener.explainingHandshakes()
                 .bootstrap()
                 .childOption(ChannelOption.TCP_NODELAY, true)
@@ -70,8 +69,8 @@ final class EtcdServer implements AutoCloseable {
     }
 
     /**
-     * Returns null without TLS. Clients of JSON offer HTTP/2 and HTTP/1.1, and those of gRPC only HTTP/2, so the server
-     * prefers HTTP/1.1. A required certificate is demanded for each call, because health checks need none.
+     * Returns null without TLS. The server prefers HTTP/2, because a proxy that offers both versions may carry
+     * gRPC. A required certificate is demanded for each call, because health checks need none.
      */
     static @Nullable SslContext tls(ServerCredentials credentials) throws IOException {
         if (!(credentials instanceof TlsServerCredentials tls)) {
@@ -84,8 +83,8 @@ final class EtcdServer implements AutoCloseable {
                         Protocol.ALPN,
                         SelectorFailureBehavior.NO_ADVERTISE,
                         SelectedListenerFailureBehavior.ACCEPT,
-                        ApplicationProtocolNames.HTTP_1_1,
-                        ApplicationProtocolNames.HTTP_2))
+                        ApplicationProtocolNames.HTTP_2,
+                        ApplicationProtocolNames.HTTP_1_1))
                 .build();
     }
 

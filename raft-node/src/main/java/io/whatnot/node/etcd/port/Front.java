@@ -11,6 +11,7 @@ import io.whatnot.node.etcd.grpc.GrpcConnection;
 import io.whatnot.node.etcd.grpc.GrpcMethods;
 import io.whatnot.node.etcd.json.JsonExchanges;
 import io.whatnot.node.etcd.json.JsonRoutes;
+import io.whatnot.node.etcd.json.JsonStream;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives a new connection to gRPC or to JSON, by its first bytes after TLS. */
+/** Gives a new connection to HTTP/2 or to HTTP/1.1, by its first bytes after TLS. */
 final class Front extends ByteToMessageDecoder {
     private static final Logger LOG = LoggerFactory.getLogger(Front.class);
 
@@ -57,7 +58,7 @@ final class Front extends ByteToMessageDecoder {
         Connection connection = connections.add(
                 context.channel(), secured == null ? null : secured.engine().getSession());
         if (bytes.getInt(bytes.readerIndex()) == HTTP2_PREFACE) {
-            GrpcConnection.serve(context.channel(), connection, methods);
+            GrpcConnection.serve(context.channel(), connection, methods, JsonStream.server(connection, routes));
         } else {
             JsonExchanges.serve(context.channel(), connection, routes);
         }

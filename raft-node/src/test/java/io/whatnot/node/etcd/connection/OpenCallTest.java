@@ -44,7 +44,7 @@ final class OpenCallTest {
 
     @AfterEach
     void nothingStaysCountedAfterTheConnectionIsClosed() {
-        client.channel.close();
+        client.leave();
         assertThat(all.counters())
                 .containsEntry("etcd_connections", 0L)
                 .containsEntry("etcd_open_calls", 0L)
@@ -110,7 +110,7 @@ final class OpenCallTest {
 
         keepAlives.drain();
         assertThat(keepAlives.events).endsWith("write 1", "request", "read");
-        deaf.channel.close();
+        deaf.leave();
     }
 
     @Test
@@ -137,7 +137,7 @@ final class OpenCallTest {
         Call put = other.open(Shape.UNARY);
         put.call.requested(REQUEST, MIB / 2);
         assertThat(put.events).containsExactly("request");
-        other.channel.close();
+        other.leave();
     }
 
     @Test
@@ -156,6 +156,34 @@ final class OpenCallTest {
 
         client.pass(11);
         assertThat(all.openCalls()).isZero();
+    }
+
+    @Test
+    void aResetStreamCountsUntilItsMethodEndsItEvenIfItsConnectionIsClosed() throws RefusedCall {
+        Call reset = client.open(Shape.BOTH_STREAM);
+        Call dropped = client.open(Shape.BOTH_STREAM);
+        reset.call.gone();
+        client.channel.close();
+        assertThat(reset.call.caller().waits().getAsBoolean()).isFalse();
+        assertThat(all.counters()).containsEntry("etcd_buffered_bytes", 2L * Connection.CALL_BYTES);
+
+        reset.call.finish();
+        dropped.call.finish();
+        assertThat(all.counters()).containsEntry("etcd_buffered_bytes", 0L);
+    }
+
+    @Test
+    void aQuietStreamThatNeedsALeaderEndsWithoutOne() throws RefusedCall {
+        Call needy = new Call(client.connection, Shape.BOTH_STREAM, true);
+        Call patient = client.open(Shape.BOTH_STREAM);
+        client.pass(5);
+        assertThat(needy.events).containsExactly("read");
+
+        engine.hasLostLeader = true;
+        client.pass(1);
+
+        assertThat(needy.events).containsExactly("read", "cancelled", "end etcdserver: no leader");
+        assertThat(patient.events).containsExactly("read");
     }
 
     @Test
@@ -258,7 +286,13 @@ final class OpenCallTest {
         }
 
         Call open(Shape shape) throws RefusedCall {
-            return new Call(connection, shape);
+            return new Call(connection, shape, false);
+        }
+
+        /** The methods of this test never end a cancelled call, so it counts for its whole time. */
+        void leave() {
+            channel.close();
+            pass(11);
         }
 
         void pass(int seconds) {
@@ -274,11 +308,11 @@ final class OpenCallTest {
         final OpenCall<StringValue> call;
         private boolean isDrained;
 
-        Call(Connection connection, Shape shape) throws RefusedCall {
+        Call(Connection connection, Shape shape, boolean needsLeader) throws RefusedCall {
             call = connection.open(
                     new EtcdMethod<>("test/Test", List.of(), REQUEST, REQUEST, shape, true, begun -> this),
                     null,
-                    false,
+                    needsLeader,
                     this);
             call.start();
         }

@@ -22,11 +22,15 @@ public final class TestEngine implements AutoCloseable {
             Runnable::run,
             new GrpcWire(PeerChannels::open, PeerChannels::callingLoop));
 
+    volatile boolean hasLostLeader;
+
     public Connections connections(Connections.Limits limits, Executor encoders) {
         Gatekeeper gatekeeper = new Gatekeeper(engine, false, false, null, null, Runnable::run);
         Authenticator authenticator = new Authenticator("test", new NodeHosts(List::of, Runnable::run), gatekeeper);
         return new Connections(
-                new Connections.Node(engine, authenticator, gatekeeper, false, scheduler, encoders), limits);
+                new Connections.Node(
+                        engine, authenticator, gatekeeper, false, () -> hasLostLeader, scheduler, encoders),
+                limits);
     }
 
     @Override

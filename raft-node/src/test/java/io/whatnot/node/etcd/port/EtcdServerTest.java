@@ -32,6 +32,7 @@ import io.whatnot.node.etcd.connection.CallTransport;
 import io.whatnot.node.etcd.connection.Connection;
 import io.whatnot.node.etcd.connection.Connections;
 import io.whatnot.node.etcd.connection.TestEngine;
+import io.whatnot.node.etcd.json.HealthPages;
 import io.whatnot.node.etcd.json.JsonRoutes;
 import io.whatnot.node.etcd.v3.PutRequest;
 import io.whatnot.node.etcd.v3.RequestOp;
@@ -92,13 +93,21 @@ final class EtcdServerTest {
                 new EtcdMethod<>("test/Each", List.of("/each"), EMPTY, EMPTY, Shape.BOTH_STREAM, true, Each::new),
                 new EtcdMethod<>(
                         "test/Flood", List.of("/flood"), EMPTY, EMPTY, Shape.REPLIES_STREAM, true, Flood::new));
+        HealthPages health = new HealthPages(new HealthPages.Node(
+                () -> Optional.of("it knows no leader"), Optional::empty, () -> false, () -> true));
+        EtcdMethod<?> metrics = EtcdMethod.unary(
+                JsonRoutes.METRICS,
+                List.of(),
+                EMPTY,
+                EMPTY,
+                (call, request) -> call.reply(ByteString.copyFromUtf8("up 1\n")));
         server = new EtcdServer(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 null,
                 BoundedListener.forEtcd(10, () -> {}),
                 connections,
                 methods,
-                new JsonRoutes.About("3.6.0", "1.2", () -> Optional.of("it knows no leader"), () -> false));
+                new JsonRoutes(methods, new JsonRoutes.Pages("3.6.0", "1.2", health, metrics)));
         channel = NettyChannelBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port()))
                 .usePlaintext()
                 .build();
@@ -144,6 +153,59 @@ final class EtcdServerTest {
                         "{\"health\":\"false\",\"reason\":\"it knows no leader\"}",
                         "200 OK",
                         "ok\n");
+    }
+
+    @Test
+    void eachHealthCheckHasAPathOfItsOwn() throws IOException {
+        assertThat(get("/livez/serializable_read")).contains("200 OK").endsWith("\r\nok\n");
+        assertThat(get("/readyz/data_corruption?verbose")).endsWith("\r\n[+]data_corruption ok\nok\n");
+        assertThat(get("/readyz/serializable_read")).contains("200 OK");
+        assertThat(get("/readyz/linearizable_read"))
+                .contains("503")
+                .endsWith("[-]linearizable_read failed: it knows no leader\n");
+        assertThat(get("/readyz/non_learner")).contains("503", "is a learner");
+        assertThat(get("/readyz")).contains("503", "[+]serializable_read ok", "[-]linearizable_read");
+        assertThat(get("/readyz?exclude=linearizable_read&verbose"))
+                .contains("200 OK")
+                .endsWith("\r\n[+]data_corruption ok\n[+]serializable_read ok\nok\n");
+        assertThat(get("/readyz/other")).contains("404");
+    }
+
+    private String get(String path) throws IOException {
+        return exchange("GET " + path + " HTTP/1.1\r\nConnection: close\r\n\r\n");
+    }
+
+    @Test
+    void jsonAndPagesAlsoComeOverHttp2() throws Exception {
+        try (Http2Client client = new Http2Client(server.port())) {
+            assertThat(client.send("POST", "/v3/echo", "{\"key\":\"YQ==\"}").whole())
+                    .isEqualTo("200 {\"key\":\"YQ==\"}");
+            assertThat(client.send("POST", "/v3/echo", "{").whole()).startsWith("400 ");
+            assertThat(client.send("POST", "/v3/missing", "{}").whole()).startsWith("404 ");
+            assertThat(client.send("GET", "/metrics", "").whole()).isEqualTo("200 up 1\n");
+            assertThat(client.send("GET", "/livez", "").whole()).isEqualTo("200 ok\n");
+            assertThat(client.send("HEAD", "/livez", "").whole()).isEqualTo("200 ");
+            assertThat(client.send(null, null, "").whole()).isEqualTo("reset");
+            assertThat(client.send("POST", "/v3/each", "{\"lease\":1}{\"lease\":true}")
+                            .whole())
+                    .startsWith("200 {\"result\":{\"lease\":\"1\"}}\n{\"error\":");
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertThat(connections.counters()).containsEntry("etcd_buffered_bytes", 0L));
+        }
+    }
+
+    @Test
+    void aJsonStreamOverHttp2GoesOnBeyondItsWindowAndEndsWithItsReset() throws Exception {
+        String large = "{\"value\":\"" + "AAAA".repeat(25_000) + "\"}";
+        try (Http2Client client = new Http2Client(server.port())) {
+            Http2Client.Response echoes = client.send("POST", "/v3/each", large.repeat(60));
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> echoes.soFar().lines().count() == 60);
+            assertThat(connections.openCalls()).isOne();
+
+            echoes.reset();
+            await().atMost(Duration.ofSeconds(60)).until(() -> connections.openCalls() == 0);
+        }
     }
 
     @Test
@@ -193,7 +255,11 @@ final class EtcdServerTest {
         assertThatThrownBy(() -> call(channel, "Echo", oversized, CallOptions.DEFAULT))
                 .hasMessageContainingAll("RESOURCE_EXHAUSTED", "2097152");
         assertThatThrownBy(() -> call(channel, "Echo", A, CallOptions.DEFAULT.withCompression("gzip")))
-                .hasMessageStartingWith("UNIMPLEMENTED");
+                .hasMessageStartingWith("UNIMPLEMENTED")
+                .extracting(Status::trailersFromThrowable)
+                .extracting(trailers ->
+                        trailers.get(Metadata.Key.of("grpc-accept-encoding", Metadata.ASCII_STRING_MARSHALLER)))
+                .isEqualTo("identity");
         assertThatThrownBy(() -> call(channel, "Missing", A, CallOptions.DEFAULT))
                 .hasMessageContainingAll("UNIMPLEMENTED", "/test/Missing");
         assertThatThrownBy(() -> call(channel, "Txn", deep, CallOptions.DEFAULT))
@@ -376,6 +442,11 @@ final class EtcdServerTest {
         public void request(PutRequest request) {
             call.send(request);
         }
+
+        @Override
+        public void cancelled() {
+            call.finish();
+        }
     }
 
     /** Sends as fast as the client reads. */
@@ -405,6 +476,11 @@ final class EtcdServerTest {
             if (sent == REPLIES) {
                 call.finish();
             }
+        }
+
+        @Override
+        public void cancelled() {
+            call.finish();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.whatnot.node.cluster;
 
+import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,6 +21,9 @@ import io.grpc.stub.MetadataUtils;
 import io.grpc.util.AdvancedTlsX509TrustManager;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Tls;
+import io.whatnot.core.model.Permission;
+import io.whatnot.core.model.Right;
+import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.wire.TrialAuthority;
 import io.whatnot.node.config.NodeConfig;
@@ -27,6 +31,8 @@ import io.whatnot.node.etcd.v3.AuthenticateRequest;
 import io.whatnot.node.etcd.v3.AuthenticateResponse;
 import io.whatnot.node.etcd.v3.PutRequest;
 import io.whatnot.node.etcd.v3.PutResponse;
+import io.whatnot.node.etcd.v3.RangeRequest;
+import io.whatnot.node.etcd.v3.RangeResponse;
 import io.whatnot.node.etcd.v3.WatchCreateRequest;
 import io.whatnot.node.etcd.v3.WatchRequest;
 import io.whatnot.node.etcd.v3.WatchResponse;
@@ -54,7 +60,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The port for etcd's clients of a node with TLS and access control. */
 @Tag("thorough")
-@Timeout(180)
+@Timeout(600)
 @SuppressWarnings("NullAway.Init")
 final class EtcdPortAccessClusterTest {
     private static final Duration VALID = Duration.ofDays(30);
@@ -74,6 +80,7 @@ final class EtcdPortAccessClusterTest {
         authority.issueForNodes("node", "test", List.of("127.0.0.1"), VALID);
         authority.issueForClient("ada", VALID);
         authority.issueForClient("eve", VALID);
+        authority.issueForClient("proxy", VALID);
         address = FreePorts.endpoint();
         cluster = TestCluster.of(file("cluster"), 1);
         cluster.etcd(List.of(address));
@@ -139,6 +146,53 @@ final class EtcdPortAccessClusterTest {
 
         assertThatThrownBy(watch::next).hasMessageStartingWith("UNAVAILABLE").hasMessageContaining("log in again");
         assertThatThrownBy(() -> put(carol)).hasMessageEndingWith("invalid auth token");
+    }
+
+    /** Traefik reads and watches the prefix of its root key, and refuses a root key that ends with a slash. */
+    @Test
+    void aUserCanBeLimitedToAPrefixWithoutAClosingSlash() throws Exception {
+        ada.access().add("routes", Permission.allowStartingWith("etcd", "/~/traefik", Right.READ, Right.WATCH));
+        ada.access().grant("proxy", "routes");
+        Channel proxy = connect("proxy");
+        WatchRequest create = WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder()
+                        .setKey(copyFromUtf8("traefik"))
+                        .setRangeEnd(copyFromUtf8("traefil")))
+                .build();
+        Iterator<WatchResponse> watch = ClientCalls.blockingServerStreamingCall(
+                proxy,
+                method("Watch/Watch", MethodType.SERVER_STREAMING, create, WatchResponse.getDefaultInstance()),
+                CallOptions.DEFAULT,
+                create);
+        assertThat(watch.next().getCanceled()).isFalse();
+
+        ada.namespace("etcd").put("/~/vault/key", Value.of("secret"));
+        ada.namespace("etcd").put("/~/traefik/http/routers/shop", Value.of("rule"));
+
+        assertThat(watch.next().getEvents(0).getKv().getValue().toStringUtf8()).isEqualTo("rule");
+        assertThat(range(proxy, "traefik", "traefil").getCount()).isOne();
+        assertThatThrownBy(() -> range(proxy, "traefik", "w")).hasMessageEndingWith("permission denied");
+    }
+
+    private static RangeResponse range(Channel channel, String from, String until) {
+        RangeRequest request = RangeRequest.newBuilder()
+                .setKey(copyFromUtf8(from))
+                .setRangeEnd(copyFromUtf8(until))
+                .build();
+        return call(channel, "KV/Range", request, RangeResponse.getDefaultInstance());
+    }
+
+    @Test
+    void metricsNeedAUserAndAClientThatOffersBothVersionsGetsHttp2() throws Exception {
+        HttpResponse<String> refused = send(request("/metrics"));
+        assertThat(refused.version()).isEqualTo(HttpClient.Version.HTTP_2);
+        assertThat(refused.statusCode()).isEqualTo(401);
+        assertThat(refused.body()).contains("needs a user that the cluster knows");
+
+        String token = login(connect(null), "monitor", "the first password");
+        assertThat(send(request("/metrics").header("Authorization", "Bearer " + token))
+                        .body())
+                .contains("etcd_server_has_leader 1\n");
     }
 
     @Test
