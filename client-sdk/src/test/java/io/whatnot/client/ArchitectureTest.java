@@ -66,7 +66,7 @@ final class ArchitectureTest {
             Map.entry("recipe", List.of("watch", "callback", "base")),
             Map.entry("coherence", List.of()),
             Map.entry("backup", List.of("session", "base")),
-            Map.entry("embedded", List.of("wire", "base")));
+            Map.entry("embedded", List.of("peers", "wire", "base")));
 
     private static final JavaClasses SDK = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
