@@ -3,7 +3,7 @@
 : "${root:?source common.sh first}"
 
 # The commits of all releases, oldest first. The tests read this line too.
-releases=(a6569e89 0aa40749)
+releases=(a6569e89 0aa40749 344ed58d)
 # shellcheck disable=SC2034 # for the scripts that source this file
 latest_release=${releases[${#releases[@]} - 1]}
 
@@ -19,6 +19,19 @@ built_release() {
     ) 9>"$parent/$1.lock" >&2 || return
   fi
   echo "$parent/$1"
+}
+
+# Builds the releases that are missing, side by side.
+build_all_releases() {
+  local commit build builds=() failed=0
+  for commit in "${releases[@]}"; do
+    built_release "$commit" >/dev/null &
+    builds+=($!)
+  done
+  for build in "${builds[@]}"; do
+    wait "$build" || failed=1
+  done
+  return $failed
 }
 
 build_release() {

@@ -14,7 +14,7 @@ record Release(String commit) {
     /** Has a folder for each release, and the script and program that all releases share. */
     static final Path RESOURCES = Path.of("src/test/resources/releases").toAbsolutePath();
 
-    private static final Path LIST = Path.of("../scripts/releases.sh");
+    private static final Path LIST = Path.of("../../scripts/releases.sh");
 
     /** All releases, oldest first. */
     static List<Release> all() {
@@ -47,9 +47,18 @@ record Release(String commit) {
         return withAccessControl().contains(this);
     }
 
+    /** The releases that have etcd's keys, elastic clusters and caching. */
+    static List<Release> fromLevelTwelve() {
+        return all().stream().skip(2).toList();
+    }
+
+    boolean hasLevelTwelve() {
+        return fromLevelTwelve().contains(this);
+    }
+
     /** The jars of this release. scripts/compatibility builds them. */
     Jars jars() {
-        String folder = System.getenv().getOrDefault("WHATNOT_RELEASES_DIR", "../target/releases");
+        String folder = System.getenv().getOrDefault("WHATNOT_RELEASES_DIR", "../../target/releases");
         return new Jars(commit, Path.of(folder, commit));
     }
 

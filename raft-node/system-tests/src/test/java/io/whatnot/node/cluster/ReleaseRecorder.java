@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.core.model.Revision;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,8 +18,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Writes the test resources of a release with the release's own jars: data folders, reports, an export, a backup, and
- * the output of its program and script. {@code scripts/compatibility --record COMMIT} runs it.
+ * Writes the test resources of a release with the release's own jars: data folders, reports, an export, backups, the record of an
+ * elastic cluster, and the output of its program and script. {@code scripts/compatibility --record COMMIT} runs it.
  */
 final class ReleaseRecorder {
     private final Release release;
@@ -41,6 +42,11 @@ final class ReleaseRecorder {
         recorder.recordData("memory");
         recorder.recordData("rocksdb");
         recorder.recordPrograms();
+        if (recorder.release.hasLevelTwelve()) {
+            Path service = new UserPrograms(recorder.release, work).compileService();
+            recorder.recordKeysAndCaches(service);
+            recorder.recordElasticRecord(service);
+        }
         delete(work);
         System.out.println(
                 "Wrote " + recorder.recorded + ". Read the files *.out and *.report before you commit them.");
@@ -69,6 +75,61 @@ final class ReleaseRecorder {
             assertThat(process.terminate()).isZero();
         }
         keep(data, recorded.resolve(log));
+    }
+
+    /** Keys, cached leases and the notes of a cache, each in the snapshot and in the log. */
+    private void recordKeysAndCaches(Path service) throws Exception {
+        Path data = work.resolve("keys");
+        StoredNode node = StoredNode.withKeys(data);
+        try (NodeProcess process = start(node);
+                EtcdCaller etcd = node.etcdCaller();
+                ServiceProcess caching =
+                        ServiceProcess.client(release.jars(), service, node.endpoint(), work, SampleData.SESSION_TTL);
+                NamespaceManager client = SampleData.client(null).connect(node.endpoint())) {
+            SampleKeys keys = new SampleKeys(etcd);
+            await().atMost(Duration.ofMinutes(2)).ignoreExceptions().untilAsserted(keys::compact);
+            keys.store("/in-snapshot/");
+            caching.ask("write 0 first");
+            caching.ask("read 3");
+            while (client.nodes().get(0).appliedIndex() < SampleData.SNAPSHOT_ENTRIES) {
+                client.admin().deadlockBreak("shop", false);
+            }
+            await().atMost(Duration.ofMinutes(2))
+                    .until(() -> SampleData.hasSnapshot(data.resolve("raft-log/snapshots")));
+            caching.ask("write 1 second");
+            caching.ask("count");
+            keys.store("in-log/");
+
+            List<String> backup = UserPrograms.java(
+                    release.jars().clientClassPath(),
+                    "io.whatnot.cli.Whatnot",
+                    "-c",
+                    node.endpoint(),
+                    "backup",
+                    "--file",
+                    recorded.resolve("keys-backup.jsonl").toString());
+            assertThat(new UserPrograms(release, work).run(backup, Map.of())).endsWith("exit code 0\n");
+            Files.write(recorded.resolve("keys.report"), StateReport.withKeys(client, keys));
+            assertThat(process.terminate()).isZero();
+        }
+        keep(data, recorded.resolve("keys"));
+    }
+
+    /** The record that a crashed instance leaves. Its tokens are far ahead of the clock, so only the record knows them. */
+    private void recordElasticRecord(Path service) throws Exception {
+        Path folder = Files.createDirectories(work.resolve("elastic"));
+        try (ServiceProcess instance =
+                ServiceProcess.elastic(release.jars(), service, folder, SampleData.SESSION_TTL)) {
+            instance.ask("tokens " + Revision.startOf(400_000));
+            String token = instance.ask("count").get(1);
+            Files.write(
+                    recorded.resolve("elastic.report"),
+                    List.of(
+                            "token " + token,
+                            "clusterId " + instance.ask("status").get(0)));
+        }
+        String withTag = Files.readString(folder.resolve("shop.record"));
+        Files.writeString(recorded.resolve("elastic.record"), withTag.substring(withTag.indexOf('\n') + 1));
     }
 
     private NodeProcess start(StoredNode node) throws IOException {

@@ -65,12 +65,15 @@ final class RollingUpgradeTest {
 
     private static void upgrade(UpgradedCluster cluster, NamespaceManager operator, CachingUsers caching)
             throws Exception {
-        caching.assertNothingIsCached();
+        caching.awaitCaching();
+        cluster.useEtcdPorts();
         cluster.restart(0, Jars.TODAY);
         cluster.compareStatesUnder(1, operator); // an old leader
-        caching.assertNothingIsCached();
+        caching.awaitCaching();
+        cluster.useEtcdPorts();
         cluster.compareStatesUnder(0, operator); // a new leader
-        caching.assertNothingIsCached();
+        caching.awaitCaching();
+        cluster.useEtcdPorts();
 
         cluster.restart(1, Jars.TODAY);
         cluster.compareStatesUnder(0, operator); // the old node is now the minority

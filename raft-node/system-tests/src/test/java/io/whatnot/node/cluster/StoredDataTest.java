@@ -1,14 +1,17 @@
 package io.whatnot.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.whatnot.client.Credentials;
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.NodeStatus;
 import io.whatnot.client.Tls;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.state.ImageReader;
 import io.whatnot.core.state.ImageWriter;
 import io.whatnot.core.state.State;
+import io.whatnot.core.testing.FreePorts;
 import io.whatnot.node.WhatnotNode;
 import io.whatnot.node.config.ConfigReader;
 import java.io.ByteArrayInputStream;
@@ -32,11 +35,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Today's code opens what each release stored, and finds what the release itself reported; see {@link ReleaseRecorder}. */
-@Timeout(180)
+@Timeout(600)
 @SuppressWarnings("NullAway.Init")
 final class StoredDataTest {
     private static final String ALL = "io.whatnot.node.cluster.Release#all";
     private static final String WITH_BACKUPS = "io.whatnot.node.cluster.Release#withAccessControl";
+    private static final String FROM_LEVEL_TWELVE = "io.whatnot.node.cluster.Release#fromLevelTwelve";
 
     @TempDir
     private static Path certificates;
@@ -82,8 +86,17 @@ final class StoredDataTest {
     @ParameterizedTest
     @MethodSource(ALL)
     void theImageOfASnapshotKeepsEveryByte(Release release) throws IOException {
+        assertThat(readAndWriteImage(release.recorded("rocksdb")).elements().namespaces())
+                .containsExactly(SampleData.IN_SNAPSHOT);
+        if (release.hasLevelTwelve()) {
+            assertThat(readAndWriteImage(release.recorded("keys")).keys().space("etcd"))
+                    .isNotNull();
+        }
+    }
+
+    private static State readAndWriteImage(Path folder) throws IOException {
         List<Path> images;
-        try (Stream<Path> files = Files.walk(release.recorded("rocksdb"))) {
+        try (Stream<Path> files = Files.walk(folder)) {
             images = files.filter(file -> file.endsWith("image")).toList();
         }
         assertThat(images).hasSize(1);
@@ -93,10 +106,10 @@ final class StoredDataTest {
         ByteArrayOutputStream again = new ByteArrayOutputStream();
         ImageWriter.write(state, again);
 
-        assertThat(state.elements().namespaces()).containsExactly(SampleData.IN_SNAPSHOT);
         assertThat(again.toByteArray())
                 .withFailMessage("today's code reads and writes %s, and the bytes change", images.get(0))
                 .isEqualTo(image);
+        return state;
     }
 
     @ParameterizedTest
@@ -155,6 +168,60 @@ final class StoredDataTest {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource(FROM_LEVEL_TWELVE)
+    @SuppressWarnings("try") // the clients use the node
+    void keysTheirHistoryCachedLeasesAndTheNotesOfCachesOpenWhole(Release release) throws Exception {
+        List<String> then = Files.readAllLines(release.recorded("keys.report"));
+        assertThat(StateReport.only(then, "caching")).anyMatch(line -> line.endsWith(" CACHED"));
+        assertThat(StateReport.only(then, "element")).anyMatch(line -> line.contains("coherent-cache/"));
+        copy(release.recorded("keys"));
+
+        try (WhatnotNode node = start(StoredNode.withKeys(data));
+                NamespaceManager client = connect();
+                EtcdCaller etcd = settings.etcdCaller()) {
+            assertSameFacts(
+                    withoutTermAndSettings(StateReport.withKeys(client, new SampleKeys(etcd))),
+                    withoutTermAndSettings(then));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(FROM_LEVEL_TWELVE)
+    @SuppressWarnings("try") // the clients use the node
+    void aBackupRestoresAllKeysWithoutALease(Release release) throws Exception {
+        List<String> then = Files.readAllLines(release.recorded("keys.report"));
+
+        try (WhatnotNode node = start(StoredNode.withKeys(data));
+                NamespaceManager client = connect();
+                EtcdCaller etcd = settings.etcdCaller()) {
+            client.admin().restore(release.recorded("keys-backup.jsonl"));
+
+            assertSameFacts(
+                    new SampleKeys(etcd).keys().stream().map(SampleKeys::line).toList(), StateReport.only(then, "key"));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(FROM_LEVEL_TWELVE)
+    void theRecordOfAnElasticClusterKeepsItsIdItsTokensAndTheLongestTtl(Release release) throws Exception {
+        List<String> then = Files.readAllLines(release.recorded("elastic.report"));
+        MemoryPlatform platform = new MemoryPlatform();
+        platform.create(Files.readString(release.recorded("elastic.record")));
+        platform.provesAllDeaths = true;
+
+        try (NamespaceManager heir =
+                NamespaceManager.elastic("shop", platform.add(FreePorts.pairs(1).get(0)))) {
+            await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
+                NodeStatus status = heir.nodes().get(0);
+                assertThat(then).contains("clusterId " + status.clusterId());
+                assertThat(status.revision().value()).isGreaterThan(StateReport.number(then, "token"));
+                assertThat(Duration.ofMillis(status.recoveryLeftMillis()))
+                        .isGreaterThan(SampleData.SESSION_TTL.minusMinutes(5));
+            });
+        }
+    }
+
     private void copy(Path folder) throws IOException {
         try (Stream<Path> all = Files.walk(folder)) {
             for (Path file : all.filter(Files::isRegularFile).toList()) {
@@ -166,7 +233,11 @@ final class StoredDataTest {
     }
 
     private WhatnotNode start(Release release, String log) throws Exception {
-        settings = StoredNode.atFreePorts(data, log, release.hasAccessControl() ? certificates : null);
+        return start(StoredNode.atFreePorts(data, log, release.hasAccessControl() ? certificates : null));
+    }
+
+    private WhatnotNode start(StoredNode node) throws Exception {
+        settings = node;
         return WhatnotNode.start(ConfigReader.read(settings.arguments(), Map.of()), fatal::add);
     }
 
@@ -197,6 +268,7 @@ final class StoredDataTest {
         if (release.hasAccessControl()) {
             try (NamespaceManager user = SampleData.client(null)
                     .tls(Tls.trusting(certificates.resolve("ca.pem")))
+                    .requestTimeout(Duration.ofMinutes(3))
                     .credentials(Credentials.password(SampleData.USER, SampleData.PASSWORD))
                     .connect(settings.endpoint())) {
                 assertThat(user.access().whoAmI().user()).isEqualTo(SampleData.USER);

@@ -1,0 +1,116 @@
+package io.whatnot.node.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.Revision;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The instances of a service go from the jars of the latest release to today's, while they share a lock and a coherent cache. */
+@Tag("releases")
+@Timeout(1_200)
+@SuppressWarnings("NullAway.Init")
+final class ElasticUpgradeTest {
+    private static final ConditionFactory SOON =
+            await().atMost(Duration.ofMinutes(3)).pollInSameThread();
+
+    /** Enough for several rows in each stripe. */
+    private static final int ROWS = 1_500;
+
+    @TempDir
+    private Path folder;
+
+    private final List<ServiceProcess> running = new ArrayList<>();
+    private final StringBuilder values = new StringBuilder();
+    private Path classes;
+    private int written;
+    private long count;
+    private long token;
+
+    @AfterEach
+    void killAll() {
+        running.forEach(ServiceProcess::close);
+    }
+
+    @Test
+    void dataTokensAndCachesStayRightThroughTheUpdateAndTheWayBack() throws IOException {
+        Jars released = Release.latest().jars();
+        classes = new UserPrograms(Release.latest(), folder).compileService();
+        start(released);
+        start(released);
+        start(released);
+        check();
+
+        replaceOldest(Jars.TODAY); // the leader leaves, and the majority is old
+        replaceOldest(Jars.TODAY);
+        replaceOldest(released); // the way back
+        replaceOldest(Jars.TODAY);
+        replaceOldest(Jars.TODAY);
+        replaceOldest(Jars.TODAY);
+
+        running.get(0).ask("level " + FeatureLevel.NEWEST);
+        running.add(
+                ServiceProcess.elastic(released, classes, folder, Duration.ofMinutes(2))); // too old to get the data
+        check();
+    }
+
+    private void start(Jars jars) throws IOException {
+        ServiceProcess instance = ServiceProcess.elastic(jars, classes, folder, Duration.ofMinutes(2));
+        running.add(instance);
+        SOON.untilAsserted(
+                () -> assertThat(String.join(" ", instance.ask("voters"))).contains(instance.endpoint));
+    }
+
+    private void replaceOldest(Jars jars) throws IOException {
+        start(jars);
+        running.get(0).stop();
+        running.remove(0);
+        check();
+    }
+
+    private void check() throws IOException {
+        for (ServiceProcess instance : running) {
+            List<String> counted = instance.ask("count");
+            long next = Long.parseLong(counted.get(1));
+            assertThat(Long.parseLong(counted.get(0)))
+                    .as("the counter of %s", instance)
+                    .isEqualTo(++count);
+            assertThat(next).isGreaterThan(token);
+            if (token != 0) {
+                assertThat(Revision.epochOf(next)).as("nothing was lost").isEqualTo(Revision.epochOf(token));
+            }
+            token = next;
+        }
+        for (ServiceProcess reader : running) {
+            SOON.untilAsserted(() -> assertThat(loadsOfAll(reader)).isZero());
+        }
+        for (ServiceProcess writer : running) {
+            writer.ask("write " + written + " " + written + ",");
+            values.append(written++).append(',');
+        }
+        // A reader that could not read a writer's note would drop the other rows of the stripe too.
+        for (ServiceProcess reader : running) {
+            assertThat(loadsOfAll(reader))
+                    .as("the rows that %s has dropped", reader)
+                    .isBetween(running.size(), running.size() + 1);
+        }
+    }
+
+    /** Reads all rows, checks them, and returns how many were no hits. */
+    private int loadsOfAll(ServiceProcess reader) throws IOException {
+        List<String> read = reader.ask("read " + ROWS);
+        assertThat(read.get(1)).as("the rows in the cache of %s", reader).isEqualTo(values.toString());
+        return Integer.parseInt(read.get(0));
+    }
+}
