@@ -74,5 +74,32 @@
         </dependencies>
       </dependencyManagement>
     </profile>
+    <profile>
+      <!-- The same with other versions of the SDK's libraries: add -Dprotobuf.version=3.25.9 -Dgrpc.version=1.80.0 to the command. -->
+      <id>other-libraries</id>
+      <activation>
+        <property>
+          <name>protobuf.version</name>
+        </property>
+      </activation>
+      <dependencyManagement>
+        <dependencies>
+          <dependency>
+            <groupId>com.google.protobuf</groupId>
+            <artifactId>protobuf-bom</artifactId>
+            <version>${protobuf.version}</version>
+            <type>pom</type>
+            <scope>import</scope>
+          </dependency>
+          <dependency>
+            <groupId>io.grpc</groupId>
+            <artifactId>grpc-bom</artifactId>
+            <version>${grpc.version}</version>
+            <type>pom</type>
+            <scope>import</scope>
+          </dependency>
+        </dependencies>
+      </dependencyManagement>
+    </profile>
   </profiles>
 </project>
