@@ -84,8 +84,8 @@
     <palantir.version>2.103.0</palantir.version>
     <test.output.redirected>true</test.output.redirected>
     <test.jvm.args></test.jvm.args>
-    <!-- JUnit tags. scripts/thorough and scripts/compatibility run these tests. -->
-    <tests.excluded>thorough,benchmark,releases</tests.excluded>
+    <!-- JUnit tags; docs/testing.md says what runs these tests. -->
+    <tests.excluded>slow,faults,releases,thorough,benchmark</tests.excluded>
     <!-- So many JVMs run the test classes of a module side by side. -->
     <tests.jvms>1</tests.jvms>
     <!-- Slow classes should start early, so that short ones fill the gaps at the end. -->

@@ -73,7 +73,7 @@ final class StrangeServersTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aServerThatHangsUpAtOnceIsSaidToBeUnreachableInTime() throws Exception {
         try (ServerSocket server = listen(Socket::close)) {
             assertUnavailable(server.getLocalPort());
@@ -136,7 +136,7 @@ final class StrangeServersTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aFrameThatIsTooLargeEndsItsLineAndIsNotAskedForWithoutPause() throws Exception {
         V1.ControlReply tooLarge = V1.ControlReply.newBuilder()
                 .setLeader(V1.Leader.newBuilder().setEndpoint("x".repeat(17 << 20)))
@@ -153,7 +153,7 @@ final class StrangeServersTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aHintToWhatIsNoEndpointDoesNoHarm() throws Exception {
         Server server = serve(out -> out.onNext(V1.ControlReply.newBuilder()
                 .setLeader(V1.Leader.newBuilder().setEndpoint("no such: thing//\u0007"))

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The manual's remedy for a writer that commits after it has lost its lease, and never invalidates again. */
-@Tag("thorough")
+@Tag("slow")
 final class GuardedRowTest extends Processes {
     private static final String URL = "jdbc:h2:mem:guarded;LOCK_TIMEOUT=60000";
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counts what writes cost the readers of a large cache. docs/caching.md has the figures that it prints. */
-@Tag("thorough")
+@Tag("slow")
 final class HitRateTest extends Processes {
     private static final int KEYS = 1_000_000;
     private static final int WRITES = 5_000;

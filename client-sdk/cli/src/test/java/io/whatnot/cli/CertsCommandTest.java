@@ -51,7 +51,7 @@ final class CertsCommandTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aRenewalChangesOnlyTheNamesThatAreGiven() throws IOException {
         TrialAuthority authority = TrialAuthority.in(folder);
         assertThat(certs("--renew")).isZero();

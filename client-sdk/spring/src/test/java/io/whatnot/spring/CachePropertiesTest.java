@@ -60,7 +60,7 @@ final class CachePropertiesTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void theApplicationsOwnManagerAndItsWishForNoneComeFirst() {
         CacheManager own = new NoOpCacheManager();
         enabled.withBean("own", CacheManager.class, () -> own)
@@ -70,7 +70,7 @@ final class CachePropertiesTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aCacheHasTheDefaultsAndItsOwnOptionsAndItsMetrics() {
         enabled.withPropertyValues(
                         "whatnot.cache.defaults.read-wait=1m",
@@ -110,7 +110,7 @@ final class CachePropertiesTest {
     }
 
     @ParameterizedTest
-    @Tag("thorough")
+    @Tag("slow")
     @CsvSource(delimiter = '|', textBlock = """
             caches-max=0                    | whatnot.cache.caches-max is 0, but must be at least 1
             defaults.maximum-size=-1        | whatnot.cache.defaults.maximum-size is wrong: maximumSize
@@ -131,7 +131,7 @@ final class CachePropertiesTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aMissingNamespaceOrModuleStopsTheStart() {
         application
                 .withPropertyValues("whatnot.cache.enabled=true")

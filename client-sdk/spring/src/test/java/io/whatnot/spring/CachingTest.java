@@ -170,7 +170,7 @@ final class CachingTest {
     }
 
     @Nested
-    @Tag("thorough")
+    @Tag("slow")
     final class OtherOperations {
         @Test
         void eachCacheOfAMethodHasItsOwnEvictions() {
@@ -290,7 +290,7 @@ final class CachingTest {
     }
 
     @Nested
-    @Tag("thorough")
+    @Tag("slow")
     final class KeysAndNames {
         @Test
         void equalKeysOfAnyClassAreEvictedEverywhere() {
@@ -355,7 +355,7 @@ final class CachingTest {
     }
 
     @Nested
-    @Tag("thorough")
+    @Tag("slow")
     final class Transactions {
         private void commit(Runnable body) {
             new TransactionTemplate(a.database).executeWithoutResult(status -> body.run());

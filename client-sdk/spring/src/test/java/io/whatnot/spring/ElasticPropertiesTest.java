@@ -73,7 +73,7 @@ final class ElasticPropertiesTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void anInstanceServesUntilTheWebServerHasDrained() throws IOException {
         Map<String, Object> secret =
                 Map.of("whatnot.secret", ClusterSecret.create("shop").text());
@@ -95,7 +95,7 @@ final class ElasticPropertiesTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void anInstanceHasCoherentCaches() throws IOException {
         String endpoint = freeEndpoint();
         application
@@ -118,7 +118,7 @@ final class ElasticPropertiesTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void healthSaysWhatTheInstanceWaitsFor() throws IOException {
         String endpoint = freeEndpoint();
         application

@@ -66,7 +66,7 @@ final class SimulationTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aSeedDoesTheSameInAnotherJvm() throws Exception {
         Map<Long, String> here = new ConcurrentSkipListMap<>();
         for (long seed = 1; seed <= SEEDS_IN_ANOTHER_JVM; seed++) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Instances of an elastic cluster with a secret, on this module's class path. */
-@Tag("thorough")
+@Tag("slow")
 @Timeout(600)
 final class InstancesTest {
     private static final int SNAPSHOT_ENTRIES = 100;

@@ -92,7 +92,7 @@ final class RememberedUsersTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void theFirstPasswordIsReadAsTheCommandReadsIt(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("password"), "\uFEFFfirst password \r\n");
 

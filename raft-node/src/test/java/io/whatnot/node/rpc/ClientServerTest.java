@@ -432,7 +432,7 @@ final class ClientServerTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aStreamThatNeverSaysAnythingTakesNothingFromOthers() throws Exception {
         List<Client<V1.ControlFrame, V1.ControlReply>> silent = new ArrayList<>();
         for (int i = 0; i < 20; i++) {

@@ -88,7 +88,7 @@ final class AccessCommandsTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aPasswordFileWorksWhetherItsBlankWasStoredOrNot() throws Exception {
         Path file = Files.writeString(folder.resolve("edited"), "a password \r\n");
         List<String> eve = List.of("--user", "eve", "--password-file", file.toString());
@@ -207,7 +207,7 @@ final class AccessCommandsTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aWatchWhosePasswordChangesSaysSoAndFails() throws Exception {
         Path old = Files.writeString(folder.resolve("old"), "an old password\n");
         asAdmin("role allow watcher read,watch /news");

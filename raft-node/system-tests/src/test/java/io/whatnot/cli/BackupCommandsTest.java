@@ -229,7 +229,7 @@ final class BackupCommandsTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void rolesComeBackAndWhoNeedsANewPasswordIsNamed() throws Exception {
         Path certificates = folder.resolve("certificates");
         StringWriter out = new StringWriter();

@@ -69,6 +69,7 @@ final class DocumentedCommandsTest {
             Map.entry("scripts/simulate", "runs for minutes; CI runs it"),
             Map.entry("scripts/site", "downloads a generator, and makes the site of docs/"),
             Map.entry("scripts/soak", "runs for half an hour"),
+            Map.entry("scripts/test", "builds, and runs a test"),
             Map.entry("scripts/thorough", "runs all tests at full size"),
             Map.entry("source", "is for an interactive shell; CommandsTest has what it reads"));
 

@@ -210,7 +210,7 @@ final class SeatTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aClientOfASeatWithoutAReplicaFollowsTheMembersUntilAllAreReplaced() throws Exception {
         settings.put("raft.snapshotEntries", "100");
         Place first = new Place().lead(FIRST);
@@ -246,7 +246,7 @@ final class SeatTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aNewIdAtAnOldEndpointDoesNotCountForItsPredecessor() throws Exception {
         Place one = new Place().lead(FIRST);
         Place two = one.add(Change.ADD_VOTER, new Place(), FIRST);
@@ -269,7 +269,7 @@ final class SeatTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void anHeirKeepsItsUncommittedEntriesButShowsThemOnlyInTheNewEpoch() throws Exception {
         settings.put("raft.electionTimeoutMillis", "5000"); // it must still lead when the entry comes
         Place heir = new Place().lead(FIRST);
@@ -305,7 +305,7 @@ final class SeatTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aLeaderConfirmsNoReadAloneWhileTheOtherVoterMayHaveGoneOn() throws Exception {
         settings.put("raft.electionTimeoutMillis", "10000"); // like a pause, after which it reads before it steps down
         Place old = new Place().lead(FIRST);
@@ -329,7 +329,7 @@ final class SeatTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void membersWithIpv6AddressesGetSnapshots() throws Exception {
         settings.put("raft.snapshotEntries", "100");
         List<String> endpoints = FreePorts.pairs(2).stream()
@@ -347,7 +347,7 @@ final class SeatTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aCleanedTemporaryFolderLosesNothing() throws Exception {
         settings.put("raft.snapshotEntries", "100");
         Place one = new Place().lead(FIRST);
@@ -369,7 +369,7 @@ final class SeatTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void theOnlyVoterGoesOnWhileItsSnapshotsFail() throws Exception {
         settings.put("raft.snapshotEntries", "100");
         Place one = new Place().lead(FIRST);
@@ -408,7 +408,7 @@ final class SeatTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aCallBetweenInstancesWhoseSecretsDifferNamesTheVariable() throws Exception {
         Place plain = new Place();
         settings.put("tls.secret", ClusterSecret.create("shop").text());

@@ -794,7 +794,7 @@ class WatchHubTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aClientThatStartsAndStopsWatchesAndNeverReadsIsCutOff() {
         client.stream.ready = false;
         for (int i = 0; i < 3_000_000 && client.stream.end == null; i++) {

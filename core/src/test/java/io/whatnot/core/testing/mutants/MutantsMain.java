@@ -57,6 +57,11 @@ final class MutantsMain {
         }
         Path root = Path.of(args[0]).toAbsolutePath().normalize();
         Set<String> names = Stream.of(args).skip(1).collect(Collectors.toSet());
+        if (names.equals(Set.of("--one-each"))) {
+            Map<String, Mutant> firsts = new LinkedHashMap<>();
+            Mutant.all(root).forEach(mutant -> firsts.putIfAbsent(mutant.invariant(), mutant));
+            System.exit(new MutantsMain(root, compiler).run(List.copyOf(firsts.values())) ? 0 : 1);
+        }
         List<Mutant> mutants = Mutant.all(root).stream()
                 .filter(mutant -> names.isEmpty() || names.contains(mutant.name()))
                 .toList();

@@ -240,7 +240,7 @@ final class OpenCallTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aConnectionThatHasOutlivedItsCertificateIsRefusedAndClosed(@TempDir Path folder) throws IOException {
         TrialAuthority.in(folder).issueForClient("ada", -3, Duration.ofDays(1));
         Certificate[] chain = PemFile.certificates(folder.resolve("ada.pem")).toArray(Certificate[]::new);

@@ -331,7 +331,7 @@ final class EtcdServerTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void clientsThatNeverReadHoldLittleMemoryAndGetEverythingOnceTheyDo() throws IOException {
         Iterator<PutRequest> replies = ClientCalls.blockingServerStreamingCall(
                 channel, descriptor("Flood", MethodType.SERVER_STREAMING, EMPTY), CallOptions.DEFAULT, EMPTY);
@@ -354,7 +354,7 @@ final class EtcdServerTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aLargeReplyReachesASlowClientButDoesNotWaitForOneThatReadsNothing() throws Exception {
         try (Socket slow = connect();
                 Socket deaf = connect()) {
@@ -375,7 +375,7 @@ final class EtcdServerTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void requestsThatLackTheirEndCanNotFillTheMemory() throws IOException {
         try (Socket socket = connect()) {
             DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));

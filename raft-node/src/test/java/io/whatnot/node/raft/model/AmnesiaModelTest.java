@@ -63,7 +63,7 @@ class AmnesiaModelTest {
 
     @ParameterizedTest
     @MethodSource("bounds")
-    @Tag("thorough")
+    @Tag("slow")
     void threeVotersKeepEveryPromiseInEveryStateAndCanAlwaysElectALeaderAgain(Bounds bounds) {
         Exploration.Result result = Exploration.withRecovery(new Model(bounds, Set.of(), NONE), STATES);
         System.out.println(result.print());
@@ -127,7 +127,7 @@ class AmnesiaModelTest {
 
     @ParameterizedTest
     @MethodSource("removedRules")
-    @Tag("thorough")
+    @Tag("slow")
     void withoutAnyOneRuleAPromiseIsBroken(Rule rule, Bounds bounds, int steps, String broken) {
         Exploration.Result result = Exploration.of(new Model(bounds, Set.of(rule), NONE), STATES);
         System.out.println("without " + rule + ": " + result.print());
@@ -140,7 +140,7 @@ class AmnesiaModelTest {
     @EnumSource(
             value = Rule.class,
             names = {"CONDITIONAL_VOTE_ON_DISK", "REJOINED_NOT_BEFORE_START"})
-    @Tag("thorough")
+    @Tag("slow")
     void nothingDependsOnARuleThatIsThereForCautionOnly(Rule rule) {
         Exploration.Result result = Exploration.of(new Model(Bounds.of(3, 3, 2, 1), Set.of(rule), NONE), STATES);
         System.out.println("without " + rule + ": " + result.print());
@@ -154,7 +154,7 @@ class AmnesiaModelTest {
     @EnumSource(
             value = Variation.class,
             names = {"AMNESIAC_MAY_WIN_BY_QUORUM", "AMNESIACS_ACKNOWLEDGE_NOTHING"})
-    @Tag("thorough")
+    @Tag("slow")
     void whatMayBeDoneOtherwiseKeepsThePromises(Variation variation) {
         Exploration.Result result =
                 Exploration.withRecovery(new Model(Bounds.of(3, 3, 2, 1), Set.of(), Set.of(variation)), STATES);
@@ -173,7 +173,7 @@ class AmnesiaModelTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void theLeadersOwnEntryMayComeFirstIfAmnesiaEndsWithTheEpoch() {
         Exploration.Result result = Exploration.of(
                 new Model(
@@ -197,7 +197,7 @@ class AmnesiaModelTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void whereTheConfigurationBeforeTheLastCountsTooAChangeOfOneVoterKeepsThePromises() {
         Exploration.Result result = Exploration.of(
                 new Model(ONE_IS_REMOVED, Set.of(), Set.of(Variation.PREVIOUS_CONFIGURATION_COUNTS)), STATES);

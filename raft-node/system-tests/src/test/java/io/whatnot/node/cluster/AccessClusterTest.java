@@ -197,7 +197,7 @@ final class AccessClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void whoGuessesPasswordsIsSlowed() {
         AtomicInteger slowed = new AtomicInteger();
         Instant giveUp = Instant.now().plus(LOGIN);
@@ -248,7 +248,7 @@ final class AccessClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aTokenThatExpiresIsReplacedAndTheSessionGoesOn() throws Exception {
         AtomicInteger supplied = new AtomicInteger();
         Credentials shortLived = Credentials.token(() -> {
@@ -272,8 +272,8 @@ final class AccessClusterTest {
     }
 
     @Test
-    @Tag("thorough")
-    @Tag("thorough")
+    @Tag("slow")
+    @Tag("slow")
     void anotherPasswordEndsWhatWasBegunWithTheOldOne() throws Exception {
         try (NamespaceManager ada = administrator();
                 NamespaceManager thief = NamespaceManager.builder()
@@ -350,7 +350,7 @@ final class AccessClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void usersOutliveTheLossOfTheStateAndWorkGoesOnWhileALeaderDies() throws Exception {
         start(3);
         Credentials password = Credentials.password("bob", "bobs password");
@@ -380,7 +380,7 @@ final class AccessClusterTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("thorough")
+    @Tag("slow")
     void aUserWhoWasRemovedWhileANodeWasDownStaysRemoved(boolean keepsItsOldState) throws Exception {
         start(3);
         cluster.stop(0);

@@ -57,7 +57,7 @@ final class AmnesiaClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aClusterIsFoundedOnlyWhenAllItsVotersAreThere() throws Exception {
         cluster.start(0);
         cluster.start(1);
@@ -73,7 +73,7 @@ final class AmnesiaClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aVoterWithoutMemoryCatchesUpAndItsVoteCountsAgain() throws Exception {
         cluster.startAll();
         int back = (cluster.awaitLeader() + 1) % 3;
@@ -145,7 +145,7 @@ final class AmnesiaClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aLeaseThatAClientHoldsOutlivesTheMemoryOfAllNodes() throws Exception {
         cluster.startAll();
         try (NamespaceManager holder = NamespaceManager.builder()
@@ -180,7 +180,7 @@ final class AmnesiaClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aVoterWhoseDiskWasEmptiedStopsAndSaysWhatToDo() throws Exception {
         cluster.startAll();
         int emptied = (cluster.awaitLeader() + 1) % 3;

@@ -444,7 +444,7 @@ final class BadInputClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void connectionsThatAreHalfOpenCostNobodyAnythingAndAreClosed() throws Exception {
         List<Socket> sockets = new ArrayList<>();
         try {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client that runs for long follows the members of its cluster, and a cluster that is created anew. */
-@Tag("thorough")
+@Tag("slow")
 @Timeout(240)
 final class ClientsFollowClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

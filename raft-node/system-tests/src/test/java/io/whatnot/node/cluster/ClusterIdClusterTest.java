@@ -58,7 +58,7 @@ final class ClusterIdClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void theIdStaysThroughALossOfAllMemoryAndAForcedQuorumAndReachesANewMemberInASnapshot() throws Exception {
         cluster = TestCluster.startToGrow(folder, 3, 4, 0, false);
         String id = awaitOneId();
@@ -91,7 +91,7 @@ final class ClusterIdClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aClusterOfAnOlderVersionGetsItsIdAtLevelTwelveAlsoIfNoFounderIsLeft() throws Exception {
         cluster = TestCluster.at(folder, 1, FreePorts.endpoints(6));
         cluster.logOnDisk(true);
@@ -113,7 +113,7 @@ final class ClusterIdClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aLeaderWithoutTheIdTakesItFromTheOnlyMemberThatHasIt() throws Exception {
         cluster = TestCluster.startToGrow(folder, 1, 2, 0, false);
         cluster.start(1);
@@ -131,7 +131,7 @@ final class ClusterIdClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aLeaderOfTheOldClusterDoesNotTakeOverANewClusterAtTheAddressOfItsFollower() throws Exception {
         cluster = TestCluster.start(folder, 3);
         String id = awaitOneId();

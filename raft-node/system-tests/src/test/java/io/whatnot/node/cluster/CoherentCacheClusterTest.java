@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Caches of one value stay coherent, and serve it again, while the nodes change. */
-@Tag("thorough")
+@Tag("slow")
 @Timeout(300)
 final class CoherentCacheClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Fuzzes the TLS handshake at all ports of a running node. {@code -Dhandshakes.rounds=1000} runs it for longer. */
 @Timeout(900)
-@Tag("thorough")
+@Tag("slow")
 final class DamagedHandshakesClusterTest {
     private static final int ROUNDS = TestSize.of("handshakes.rounds", 4, 40);
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A snapshot that comes from a leader whose disk has changed a byte of it. */
 @Timeout(120)
-@Tag("thorough")
+@Tag("slow")
 final class DamagedSnapshotClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

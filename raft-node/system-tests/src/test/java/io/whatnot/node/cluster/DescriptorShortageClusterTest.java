@@ -24,10 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node that may open no file and no connection for a while works again without a restart. */
 @Timeout(180)
-@Tag("thorough")
+@Tag("slow")
 final class DescriptorShortageClusterTest {
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void clientsThatAreThereGoOnAndNewOnesAreServedAsSoonAsThereAreDescriptorsAgain(@TempDir Path folder)
             throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start(folder, 3, List.of("-cp", jars(folder)))) {

@@ -94,7 +94,7 @@ final class DiskFailureClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aLeaderWhoseDiskIsFullUnderTheLogStopsAndNothingAcknowledgedIsLost() throws Exception {
         cluster = ProcessCluster.start(folder, 3, "--raft.log=rocksdb");
         int leader = cluster.awaitLeader();

@@ -2,6 +2,7 @@ package io.whatnot.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.node.cluster.TestSources.TestName;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -9,11 +10,9 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -21,7 +20,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The tests, invariants, files and headings that the documents name exist. */
+/** The tests, invariants, files and headings that the documents name exist, and CI tests each promise. */
 final class DocumentsTest {
     private static final Path ROOT = Path.of("../..");
     private static final Path PROMISES = Path.of("src", "test", "resources", "promises.md");
@@ -32,44 +31,61 @@ final class DocumentsTest {
 
     private static final Pattern TEST_ON_A_PAGE =
             Pattern.compile("(?<![@\\w])([A-Z]\\w*Test)\\b(?:[.#](?!java\\b)(\\w+))?");
-    private static final Pattern INVARIANT = Pattern.compile("\\bI\\d+\\b");
-    private static final Pattern DEFINED_INVARIANT = Pattern.compile("(?m)^\\| (I\\d+) \\| \\S");
+    private static final Pattern INVARIANT = Pattern.compile("\\b(I\\d+|C[1-9])\\b");
+    private static final Pattern DEFINED_INVARIANT = Pattern.compile("(?m)^\\| ([IC]\\d+) \\| \\S");
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]*)(?:#([^)]*))?\\)");
     private static final Pattern PAGE_IN_A_SOURCE = Pattern.compile("(?<![\\w/])(docs/[\\w/-]+\\.md)(?:#([\\w-]+))?");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
     @Test
     void everyTestThatHoldsAPromiseExists() throws IOException {
-        Map<String, String> sources = testSources();
-        List<MatchResult> names = matches(TEST_OF_A_PROMISE, Files.readString(PROMISES));
-        List<String> missing = new ArrayList<>();
-        String current = "";
-        for (MatchResult name : names) {
-            current = name.group(1) == null ? current : name.group(1);
-            if (!isTest(sources, current, name.group(2))) {
-                missing.add(current + ": " + name.group());
-            }
+        TestSources sources = testSources();
+        for (Promise promise : promises()) {
+            assertThat(promise.tests()).as(promise.text).isNotEmpty().allMatch(sources::has, "a test that exists");
         }
-        assertThat(names).hasSizeGreaterThan(100);
-        assertThat(missing).isEmpty();
     }
 
     @Test
-    void noPromiseIsWithoutATestOrAnInvariant() throws IOException {
-        Set<String> defined = definedInvariants();
-        List<String> promises = Files.readAllLines(PROMISES).stream()
-                .filter(line -> line.startsWith("| ") && !line.startsWith("| promise"))
-                .toList();
-        assertThat(promises).hasSizeGreaterThan(100);
-        assertThat(promises).allSatisfy(line -> {
-            String[] cells = line.split(" \\| |^\\| | \\|$");
-            assertThat(cells).as("an empty cell, a promise, what holds it").hasSize(3);
-            assertThat(cells[1]).isNotBlank();
-            assertThat(cells[2]).containsPattern("`\\w+Test[.`]|\\bI\\d+\\b");
-            for (MatchResult invariant : matches(INVARIANT, cells[2])) {
-                assertThat(defined).contains(invariant.group());
+    void everyPromiseHasATestThatCiRuns() throws IOException {
+        TestSources sources = testSources();
+        assertThat(promises())
+                .filteredOn(promise -> promise.tests().stream().noneMatch(sources::isRunByCi))
+                .as("promises whose tests only scripts/thorough runs; tag one of them \"slow\", or write a quick one")
+                .isEmpty();
+    }
+
+    @Test
+    void everyInvariantBelongsToAPromise() throws IOException {
+        Set<String> named = new TreeSet<>();
+        for (Promise promise : promises()) {
+            matches(INVARIANT, promise.evidence).forEach(invariant -> named.add(invariant.group()));
+        }
+        assertThat(named).containsExactlyInAnyOrderElementsOf(definedInvariants());
+    }
+
+    private record Promise(String text, String evidence) {
+        List<TestName> tests() {
+            List<TestName> tests = new ArrayList<>();
+            String type = "";
+            for (MatchResult name : matches(TEST_OF_A_PROMISE, evidence)) {
+                type = name.group(1) == null ? type : name.group(1);
+                tests.add(new TestName(type, name.group(2)));
             }
-        });
+            return tests;
+        }
+    }
+
+    private static List<Promise> promises() throws IOException {
+        List<Promise> promises = new ArrayList<>();
+        for (String line : Files.readAllLines(PROMISES)) {
+            if (line.startsWith("| ") && !line.startsWith("| promise")) {
+                String[] cells = line.split(" \\| |^\\| | \\|$");
+                assertThat(cells).as("an empty cell, a promise, what holds it").hasSize(3);
+                promises.add(new Promise(cells[1], cells[2]));
+            }
+        }
+        assertThat(promises).hasSizeGreaterThan(100);
+        return promises;
     }
 
     @Test
@@ -83,7 +99,7 @@ final class DocumentsTest {
 
     @Test
     void everyTestThatAPageNamesExists() throws IOException {
-        Map<String, String> sources = testSources();
+        TestSources sources = testSources();
         List<String> missing = new ArrayList<>();
         int found = 0;
         for (Path page : pages()) {
@@ -91,7 +107,7 @@ final class DocumentsTest {
             String text = Files.readString(page).replaceAll("(?s)```java\n.*?```", "");
             for (MatchResult name : matches(TEST_ON_A_PAGE, text)) {
                 found++;
-                if (!isTest(sources, name.group(1), name.group(2))) {
+                if (!sources.has(new TestName(name.group(1), name.group(2)))) {
                     missing.add(page + ": " + name.group());
                 }
             }
@@ -138,17 +154,10 @@ final class DocumentsTest {
         return defined;
     }
 
-    private static boolean isTest(Map<String, String> sources, String type, @Nullable String method) {
-        String source = sources.get(type);
-        return source != null && (method == null || source.contains(" " + method + "("));
-    }
-
-    /** The sources of the test classes of all modules, by the name of the class. */
-    private static Map<String, String> testSources() throws IOException {
-        Map<String, String> sources = new HashMap<>();
+    private static TestSources testSources() throws IOException {
+        TestSources sources = new TestSources();
         for (Path file : files(".*/src/test/.*Test\\.java", MODULES)) {
-            String name = file.getFileName().toString().replace(".java", "");
-            sources.merge(name, Files.readString(file), String::concat);
+            sources.add(file, Files.readString(file));
         }
         return sources;
     }

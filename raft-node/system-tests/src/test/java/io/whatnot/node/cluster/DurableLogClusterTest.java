@@ -59,7 +59,7 @@ final class DurableLogClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void whenAllAreKilledAtOnceUnderLoadNothingAcknowledgedIsLostAndWhatWasHeldIsHeldOn() throws Exception {
         start();
         try (NamespaceManager holder = connect("holder");
@@ -98,7 +98,7 @@ final class DurableLogClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aNodeThatIsStartedAgainVotesAsOneThatRemembers() throws Exception {
         start();
         int leader = cluster.awaitLeader();
@@ -123,7 +123,7 @@ final class DurableLogClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aRestartedNodeIsShownAsAFollowerOnlyWhenItHasAppliedItsLog() throws Exception {
         cluster = ProcessCluster.start(folder, 3, "--raft.log=rocksdb"); // no snapshot, so there is much to apply
         int leader = cluster.awaitLeader();
@@ -150,7 +150,7 @@ final class DurableLogClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aNodeWhoseLogIsGoneIsOneWithoutMemoryUntilItIsTakenInAgain() throws Exception {
         start();
         int wiped = (cluster.awaitLeader() + 1) % 3;
@@ -183,7 +183,7 @@ final class DurableLogClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aSnapshotThatIsDamagedIsToldAndNothingIsTakenFromIt() throws Exception {
         start();
         int leader = cluster.awaitLeader();

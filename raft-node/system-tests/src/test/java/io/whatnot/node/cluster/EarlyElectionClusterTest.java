@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The election time-out is longer than any test here waits, so only closed connections can cause an election. */
-@Tag("thorough")
+@Tag("slow")
 final class EarlyElectionClusterTest {
     private static final int ELECTION_MILLIS = 600_000;
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -79,7 +79,7 @@ final class ElasticClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void theStateOutlivesAllInstancesThatBeganIt() throws Exception {
         long expected = count(start());
         start();
@@ -96,7 +96,7 @@ final class ElasticClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void anOperatorIsRefusedWhileAnInstanceWithAnotherSecretRuns() throws Exception {
         List<String> endpoints = FreePorts.pairs(2);
         List<ClusterSecret> secrets = List.of(ClusterSecret.create("shop"), ClusterSecret.create("shop"));
@@ -120,7 +120,7 @@ final class ElasticClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void anInstanceWithoutDataWorksLikeAnyOther() throws Exception {
         NamespaceManager first = start();
         count(first);

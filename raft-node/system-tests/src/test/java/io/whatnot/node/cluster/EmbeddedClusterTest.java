@@ -131,7 +131,7 @@ final class EmbeddedClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void instancesThatKnowOneOfThemFindEachOtherAndWhoComesLaterTakesTheKilledOnesPlace() throws Exception {
         List<String> all = FreePorts.pairs(5);
         String seed = all.get(0);
@@ -160,7 +160,7 @@ final class EmbeddedClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void instancesFindEachOtherWhateverNameTheConfigurationAllowsTheirCluster() throws Exception {
         cluster = "1.eu-"; // which neither JRaft nor the gossip library accepts
         List<String> all = FreePorts.pairs(3);
@@ -177,7 +177,7 @@ final class EmbeddedClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void anInstanceThatLostItsFolderGoesOnAsAClientOfTheOthers() throws Exception {
         List<String> all = FreePorts.pairs(3);
         NamespaceManager first = find(all.get(0), all.get(0));
@@ -228,7 +228,7 @@ final class EmbeddedClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aManagerThatIsClosedHasLetGoOfItsPortsAndItsFolder() throws Exception {
         String self = FreePorts.pairs(1).get(0);
         for (int i = 0; i < 3; i++) {
@@ -442,7 +442,7 @@ final class EmbeddedClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void withAccessControlTheOptionsNeedAnAdministrator() throws Exception {
         Path files = Files.createDirectory(folder.resolve("certificates"));
         TrialAuthority authority = TrialAuthority.in(files);

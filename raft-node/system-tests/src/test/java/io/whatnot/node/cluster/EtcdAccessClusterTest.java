@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** etcd's clients on a node with TLS and access control. Thorough, because checks of passwords are slow on purpose. */
-@Tag("thorough")
+/** etcd's clients on a node with TLS and access control. Checks of passwords are slow on purpose. */
+@Tag("slow")
 final class EtcdAccessClusterTest {
     private static final String DENIED = "PERMISSION_DENIED: etcdserver: permission denied";
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an etcd client sees on a follower of three nodes, while the leader stops. */
-@Tag("thorough")
+@Tag("slow")
 final class EtcdMembersClusterTest {
     private static final Duration LONG = Duration.ofMinutes(1);
 

@@ -59,7 +59,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The port for etcd's clients of a node with TLS and access control. */
-@Tag("thorough")
+@Tag("slow")
 @Timeout(600)
 @SuppressWarnings("NullAway.Init")
 final class EtcdPortAccessClusterTest {

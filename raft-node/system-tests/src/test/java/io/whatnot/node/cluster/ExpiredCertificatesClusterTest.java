@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whichever side's certificate has expired, both sides say so, with its date. */
-@Tag("thorough")
+@Tag("slow")
 @Timeout(600)
 final class ExpiredCertificatesClusterTest {
     private static final ConditionFactory SOON = await().atMost(Duration.ofMinutes(2));

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tokens of a cluster that takes the place of another one. */
-@Tag("thorough")
+@Tag("slow")
 @Timeout(300)
 final class GrowingTokensClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Planned hand-overs of leadership among three processes, under load. It prints how long clients wait for them. */
-@Tag("thorough")
+@Tag("slow")
 @Timeout(600)
 final class HandOverClusterTest {
     private static final ConditionFactory SOON = await().atMost(Duration.ofMinutes(2));

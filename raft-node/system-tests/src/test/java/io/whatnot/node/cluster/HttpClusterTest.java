@@ -135,7 +135,7 @@ final class HttpClusterTest {
 
     /** Health checks must be answered, whoever else connects. */
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void slowAndManyConnectionsOfOneAddressKeepNobodyElseOut() throws Exception {
         URI node = uri(0, "/livez");
         InetSocketAddress http = new InetSocketAddress(node.getHost(), node.getPort());
@@ -230,7 +230,7 @@ final class HttpClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void everyNodeShowsARecoveryWhoseTimeRunsWithoutClients(@TempDir Path other) throws Exception {
         try (TestCluster lost = TestCluster.of(other, 3)) {
             List<String> own = FreePorts.endpoints(3);

@@ -39,7 +39,7 @@ final class Ipv6ClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void threeNodesAtIpv6AddressesGoOnWithoutTheirLeaderAndTakeItBackBySnapshot() throws Exception {
         try (ProcessCluster cluster =
                 ProcessCluster.startAt(LOOPBACK, folder, 3, "--raft.log=memory", "--raft.snapshotEntries=100")) {

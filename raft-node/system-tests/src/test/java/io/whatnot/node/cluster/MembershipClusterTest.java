@@ -89,7 +89,7 @@ final class MembershipClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aFourthAndAFifthNodeComeWhileAClientLocksAndWritesAndNothingIsLost() throws Exception {
         cluster = TestCluster.startToGrow(folder, 3, 5, 0);
         try (CountingLoad load = load();
@@ -119,7 +119,7 @@ final class MembershipClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aFollowerThatIsRemovedSaysSoAndStopsAndTheOthersGoOn() throws Exception {
         cluster = TestCluster.startToGrow(folder, 3, 3, 0);
         int removed = followerOf(cluster.awaitLeader());
@@ -154,7 +154,7 @@ final class MembershipClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aRemovedNodeThatComesBackWithItsOldDiskIsToldAndDisturbsNobody() throws Exception {
         cluster = TestCluster.startToGrow(folder, 3, 3, 0);
         int removed = followerOf(cluster.awaitLeader());
@@ -241,7 +241,7 @@ final class MembershipClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void allFoundersCanBeReplacedAndClientsThatKnewThemAloneFindTheOthers() throws Exception {
         cluster = TestCluster.startToGrow(folder, 3, 6, 0);
         List<WatchEvent> seen = Collections.synchronizedList(new ArrayList<>());
@@ -275,7 +275,7 @@ final class MembershipClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void nobodyIsChangedWhileAnotherVoterIsAwayAndTheRefusalNamesIt() throws Exception {
         cluster = TestCluster.startToGrow(folder, 3, 4, 0);
         int leader = cluster.awaitLeader();
@@ -405,7 +405,7 @@ final class MembershipClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void theAutopilotPutsAWaitingLearnerInThePlaceOfADeadVoter() throws Exception {
         cluster = TestCluster.startToGrow(folder, 3, 4, 2_000);
         int dead = followerOf(cluster.awaitLeader());
@@ -426,7 +426,7 @@ final class MembershipClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void theAutopilotReplacesNobodyWhereTheRestWouldBeNoQuorum() throws Exception {
         cluster = TestCluster.startToGrow(folder, 3, 4, 1_000);
         int leader = cluster.awaitLeader();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What operators read in the logs of real nodes. */
 @Timeout(180)
-@Tag("thorough")
+@Tag("slow")
 final class NodeLogClusterTest {
     /** So long that no leader falls because the machine of the tests is busy. */
     private static final String PATIENT = "--raft.electionTimeoutMillis=4000";

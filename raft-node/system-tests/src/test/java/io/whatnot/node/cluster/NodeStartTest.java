@@ -83,7 +83,7 @@ final class NodeStartTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aWrongLogLevelIsNamedWithItsFileAndARightOneIsUsed() throws Exception {
         Path levels = folder.resolve("log.properties");
         String config = "--config=" + Files.writeString(folder.resolve("node.yaml"), "cluster: test\n");
@@ -142,7 +142,7 @@ final class NodeStartTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void damagedMetadataAreNamedWithWhatToDo() throws Exception {
         NodeProcess node = start(data("data"));
         awaitServing();
@@ -158,7 +158,7 @@ final class NodeStartTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aDataFolderOfAnotherClusterIsNamedWithBothAndLeftAsItIs() throws Exception {
         NodeProcess node = start(data("data"));
         awaitServing();
@@ -175,7 +175,7 @@ final class NodeStartTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void nodesOfAnotherClusterAreNotTalkedToAndTheRefusalIsInTheLog() throws Exception {
         List<String> endpoints = FreePorts.endpoints(2);
         String nodes = "--nodes=n1=" + client + "/" + raft + ",n2=" + endpoints.get(0) + "/" + endpoints.get(1);
@@ -252,7 +252,7 @@ final class NodeStartTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void missingFilesAreAWrongConfigurationForTheCheckAndForAStart() throws Exception {
         for (String mode : List.of("--check", "--fresh")) {
             NodeProcess node = start(
@@ -266,7 +266,7 @@ final class NodeStartTest {
 
     /** Both nodes are needed for a write, and each end of each connection shows the certificate. */
     @ParameterizedTest
-    @Tag("thorough")
+    @Tag("slow")
     @Timeout(330)
     @CsvSource({"rsa.pem, rsa-pkcs1.key", "ec.pem, ec-parameters.key", "ed25519.pem, ed25519.key"})
     void nodesAndClientsWorkWithTheKeysThatOpensslWrites(String certificateName, String keyName) throws Exception {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A limit holds although clients come and go, and the leader dies. */
 @Timeout(120)
-@Tag("thorough")
+@Tag("slow")
 final class RateLimiterClusterTest {
     private static final int LIMIT = 10;
     private static final Duration PERIOD = Duration.ofSeconds(1);

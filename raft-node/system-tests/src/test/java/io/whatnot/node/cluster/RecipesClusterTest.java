@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The SDK's recipes go on when the node that leads the cluster dies. */
 @Timeout(120)
-@Tag("thorough")
+@Tag("slow")
 final class RecipesClusterTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 

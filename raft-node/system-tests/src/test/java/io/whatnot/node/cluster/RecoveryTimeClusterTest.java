@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the nodes' disks say about the length of the next recovery. */
-@Tag("thorough")
+@Tag("slow")
 final class RecoveryTimeClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An application server loads an application in a class loader of its own, and later drops it. */
-@Tag("thorough")
+@Tag("slow")
 class RedeployTest {
     @Test
     void aClosedClientLeavesNothing(@TempDir Path folder) throws Exception {

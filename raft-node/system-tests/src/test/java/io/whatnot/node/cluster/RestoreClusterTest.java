@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A backup and its restore on three nodes, of which one is killed. */
 @Timeout(180)
-@Tag("thorough")
+@Tag("slow")
 final class RestoreClusterTest {
     private static final int ELEMENTS = 5_000;
 

@@ -85,7 +85,7 @@ final class SecretClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aNodeLogsTheFirstPeerWhoseTlsDoesNotFit() throws Exception {
         PrintStream original = System.err;
         ByteArrayOutputStream log = new ByteArrayOutputStream();
@@ -117,7 +117,7 @@ final class SecretClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void withAccessControlTheSecretIsAnAdministratorAndAPasswordIsItsUser() throws Exception {
         try (TestCluster cluster = TestCluster.of(folder, 3)) {
             cluster.secret(SECRET);
@@ -151,7 +151,7 @@ final class SecretClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aRollingRotationKeepsTheClusterServing() throws Exception {
         try (TestCluster cluster = TestCluster.of(folder, 3)) {
             cluster.logOnDisk(true);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A semaphore of three nodes, one of which dies, and what the others wrote down of its queue. */
 @Timeout(120)
-@Tag("thorough")
+@Tag("slow")
 final class SemaphoreClusterTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")

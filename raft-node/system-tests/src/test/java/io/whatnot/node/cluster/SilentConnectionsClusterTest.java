@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A NAT forgets all connections and notifies nobody. New connections work. */
-@Tag("thorough")
+@Tag("slow")
 class SilentConnectionsClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with a heap of 300 MB and default settings, filled with values. */
 @Timeout(180)
-@Tag("thorough")
+@Tag("slow")
 final class SmallHeapClusterTest {
     private static final byte[] VALUE = new byte[20_000];
     private static final int TOGETHER = 100;
@@ -38,7 +38,7 @@ final class SmallHeapClusterTest {
     private Path folder;
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void nodesWithoutMemoryForMoreRefuseValuesAndGoOnServing() throws Exception {
         // G1, as a JVM takes it by itself on a machine of usual size.
         List<String> flags = List.of("-XX:-UseSerialGC", "-XX:+UseG1GC", "-Xmx300m");

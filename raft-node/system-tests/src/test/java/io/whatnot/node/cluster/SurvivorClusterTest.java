@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two of three nodes are lost: a backup without a leader, the forced quorum, and the way back to three nodes. */
-@Tag("thorough")
+@Tag("slow")
 @Timeout(600)
 final class SurvivorClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);

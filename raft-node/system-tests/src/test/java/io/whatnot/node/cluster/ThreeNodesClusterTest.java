@@ -129,7 +129,7 @@ final class ThreeNodesClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void whenTheLeaderStopsWhileAClaimWaitsItIsGrantedByTheNext() throws Exception {
         try (NamespaceManager holder = cluster.connect("holder");
                 NamespaceManager waiter = cluster.connect("waiter")) {
@@ -162,7 +162,7 @@ final class ThreeNodesClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void whenALeaderHasStoppedInGoodOrderAnotherLeadsAlready() throws Exception {
         int rounds = 6;
         int leaderless = 0;
@@ -212,7 +212,7 @@ final class ThreeNodesClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aNodeThatComesBackToAClusterInWhichNobodyWritesIsTakenInAgain() throws Exception {
         for (int i = 0; i < 3; i++) {
             int follower = (cluster.awaitLeader() + 1) % 3;
@@ -224,7 +224,7 @@ final class ThreeNodesClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aReplicaThatHasBecomeAnotherStopsAndComesBackRight() throws Exception {
         int leader = cluster.awaitLeader();
         int wrong = (leader + 1) % 3;

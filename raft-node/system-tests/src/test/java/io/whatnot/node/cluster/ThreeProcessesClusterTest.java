@@ -51,7 +51,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void whenTheLeaderIsKilledUnderLoadNothingAcknowledgedIsLostAndNothingHeldIsLost() throws Exception {
         cluster = ProcessCluster.start(folder, 3);
         int leader = cluster.awaitLeader();
@@ -89,7 +89,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void tensOfThousandsOfRequestsOfANewClientAllSucceedThoughTheLeaderIsKilled() throws Exception {
         cluster = ProcessCluster.start(folder, 3);
         int leader = cluster.awaitLeader();
@@ -109,7 +109,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aFollowerThatWasPausedHoldsUpNobodyAndCatchesUp() throws Exception {
         cluster = ProcessCluster.start(folder, 3);
         int leader = cluster.awaitLeader();
@@ -134,7 +134,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aLeaderThatWasPausedReadsNothingStaleAndAcknowledgesNothingOfItsOwn() throws Exception {
         cluster = ProcessCluster.start(folder, 3);
         int deposed = cluster.awaitLeader();
@@ -192,7 +192,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aFollowerThatWasPausedDuringManySnapshotsGetsOnlyTheLatest() throws Exception {
         cluster = ProcessCluster.start(folder, 3, "--raft.log=memory", "--raft.snapshotEntries=100");
         int leader = cluster.awaitLeader();
@@ -218,7 +218,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aReceivedSnapshotIsDeletedWhenTheFollowerHasANewerOne() throws Exception {
         cluster = ProcessCluster.start(folder, 3, "--raft.log=memory", "--raft.snapshotEntries=100");
         int leader = cluster.awaitLeader();
@@ -238,7 +238,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aFollowerThatWasKilledIsTakenInAgainFromASnapshotAndServesTheSameState() throws Exception {
         cluster = ProcessCluster.start(folder, 3, "--raft.log=memory", "--raft.snapshotEntries=200");
         int leader = cluster.awaitLeader();
@@ -304,7 +304,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void whenAMajorityForgetsWhatTheSurvivorHasIsKeptUnderANewEpoch() throws Exception {
         cluster = ProcessCluster.start(folder, 3, "--raft.log=memory");
         int survivor = cluster.awaitLeader();
@@ -361,7 +361,7 @@ final class ThreeProcessesClusterTest {
      */
     @Test
     @Timeout(3_600)
-    @Tag("thorough")
+    @Tag("slow")
     void whoWasPausedDoesNotWinByTheVoteOfOneThatForgotAndALossIsTold() throws Exception {
         cluster = ProcessCluster.start(folder, 3, "--raft.log=memory");
         int runs = Integer.getInteger("amnesia.runs", 1);
@@ -407,7 +407,7 @@ final class ThreeProcessesClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aLeaderThatIsAskedToStopHandsOverFirstAndEndsWell() throws Exception {
         cluster = ProcessCluster.start(folder, 3);
         int leader = cluster.awaitLeader();

@@ -174,7 +174,7 @@ final class TlsClusterTest {
 
     /** Slow loris: as many connections as one likes that never begin to talk, and some that send garbage. */
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void whoConnectsAndSaysNothingOrGarbageIsClosedAndHarmsNobody() throws Exception {
         TestCluster running = start(3, nodesWith("ours/node", true));
         Tls alice = Tls.trusting(file("ours/ca.pem")).showing(file("ours/alice.pem"), file("ours/alice.key"));
@@ -226,7 +226,7 @@ final class TlsClusterTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aNewCertificateIsUsedWithoutARestart() throws Exception {
         Path used = Files.createDirectories(folder.resolve("used"));
         Path certificate = used.resolve("node.pem");

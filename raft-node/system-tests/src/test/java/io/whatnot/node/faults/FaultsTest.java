@@ -13,11 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A short run of what {@code scripts/faults} does for as long as one likes. */
-@Tag("faults")
 @Timeout(900)
 final class FaultsTest {
     @Test
-    @Tag("thorough")
+    @Tag("faults")
     void whatIsPromisedHoldsOnThreeProcessesWhileTheyAreKilledPausedAndCutOff() throws Exception {
         long faults = 0;
         long operations = 0;

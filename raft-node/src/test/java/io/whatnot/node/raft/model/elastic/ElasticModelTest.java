@@ -140,7 +140,7 @@ class ElasticModelTest {
 
     /** The list is only a means. This shows the harm of a voter that is missing from it. */
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void anUnlistedVoterLetsTwoGenerationsCommit() {
         Bounds bounds = withRecord(3, 1).with(2, CHANGES).with(1, ELECTIONS).with(1, TAKEOVERS);
         assertBreaks(new Design(bounds, Rule.LIST_BEFORE_PROMOTING), Promise.ONE_GENERATION_COMMITS);
@@ -149,7 +149,7 @@ class ElasticModelTest {
 
     /** A write during a change can omit only a voter whose removal has begun, and each leader completes that. */
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void aWriteDuringAChangeDoesNoHarmIfItListsBothHalves() {
         Bounds bounds = withRecord(3, 3).with(2, CHANGES).with(2, ELECTIONS).with(1, TAKEOVERS);
         assertNothingBroken(Search.everywhere(
@@ -234,7 +234,7 @@ class ElasticModelTest {
 
     @ParameterizedTest
     @MethodSource("largerBounds")
-    @Tag("thorough")
+    @Tag("slow")
     void allPromisesHoldInEveryState(Bounds bounds) {
         assertKeepsAll(bounds);
     }
