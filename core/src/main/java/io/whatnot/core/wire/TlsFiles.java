@@ -49,6 +49,9 @@ public final class TlsFiles implements AutoCloseable {
     private static final long WARN_SECONDS = 3_600;
 
     private final @Nullable Path certificate;
+    /** Only the thread of the checks uses it. */
+    private Warned warned = new Warned(Instant.MIN, false);
+
     private final @Nullable Path authorities;
     private final @Nullable AdvancedTlsX509KeyManager own;
     private final ScheduledExecutorService checks;
@@ -188,19 +191,18 @@ public final class TlsFiles implements AutoCloseable {
 
     /** Warns at once when the certificate nears its end, and when it has reached it; then once an hour. */
     private void watchDates() {
-        AtomicReference<Warned> last = new AtomicReference<>(new Warned(Instant.MIN, false));
-        Runnable check = () -> {
-            Instant now = Instant.now();
-            Warned next = new Warned(now, problemOfDates(now).isPresent());
-            if (next.isOutdated != last.get().isOutdated
-                    || now.isAfter(last.get().at.plusSeconds(WARN_SECONDS))) {
-                warning(now).ifPresent(text -> {
-                    last.set(next);
-                    LOG.warn("{}", text);
-                });
-            }
-        };
-        checks.scheduleWithFixedDelay(check, 0, CHECK_SECONDS, TimeUnit.SECONDS);
+        checks.scheduleWithFixedDelay(this::warnOfDates, 0, CHECK_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void warnOfDates() {
+        Instant now = Instant.now();
+        Warned next = new Warned(now, problemOfDates(now).isPresent());
+        if (next.isOutdated != warned.isOutdated || now.isAfter(warned.at.plusSeconds(WARN_SECONDS))) {
+            warning(now).ifPresent(text -> {
+                warned = next;
+                LOG.warn("{}", text);
+            });
+        }
     }
 
     private record Warned(Instant at, boolean isOutdated) {}

@@ -5,6 +5,7 @@ import static io.whatnot.core.state.Answers.refused;
 import static io.whatnot.core.state.keys.KeyClient.ok;
 import static io.whatnot.core.state.keys.KeyClient.one;
 import static io.whatnot.core.state.keys.KeyClient.prefix;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -132,9 +133,9 @@ final class BeginningRightsTest {
         ByteArrayOutputStream image = new ByteArrayOutputStream();
         ImageWriter.write(machine.state(), image);
 
-        assertThat(ImageReader.read(new ByteArrayInputStream(image.toByteArray()))
-                        .access()
-                        .role("routes")
+        assertThat(requireNonNull(ImageReader.read(new ByteArrayInputStream(image.toByteArray()))
+                                .access()
+                                .role("routes"))
                         .permissions())
                 .containsExactly(ROUTES);
     }
