@@ -48,7 +48,7 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <!-- Generated code needs a library that is no older than its generator, and an application's BOM chooses the library.
          So these are the oldest versions that Whatnot supports. client-sdk/samples/check runs with them. -->
-    <protobuf.oldest.version>3.25.9</protobuf.oldest.version>
+    <protobuf.oldest.version>4.28.3</protobuf.oldest.version>
     <grpc.oldest.version>1.80.0</grpc.oldest.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>

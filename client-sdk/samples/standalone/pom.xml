@@ -75,7 +75,7 @@
       </dependencyManagement>
     </profile>
     <profile>
-      <!-- The same with other versions of the SDK's libraries: add -Dprotobuf.version=3.25.9 -Dgrpc.version=1.80.0 to the command. -->
+      <!-- The same with other versions of the SDK's libraries: add -Dprotobuf.version=4.28.3 -Dgrpc.version=1.80.0 to the command. -->
       <id>other-libraries</id>
       <activation>
         <property>
