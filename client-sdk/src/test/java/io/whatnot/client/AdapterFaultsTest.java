@@ -179,6 +179,20 @@ final class AdapterFaultsTest {
     }
 
     @Test
+    void requestsThatAreUnderWayLearnThatTheirClientWasClosed() {
+        lock.lock();
+        NamespaceManager closing = cluster.client();
+        CompletableFuture<?> queued = closing.namespace("shop").lease("/a").acquireAsync();
+        cluster.node("a:1").next(FakeCall.of(LeaseCommand.Acquire.class), call -> {});
+        CompletableFuture<?> unanswered = closing.namespace("shop").lease("/b").acquireAsync();
+
+        closing.close();
+
+        assertThatThrownBy(queued::join).cause().isInstanceOf(ClientClosedException.class);
+        assertThatThrownBy(unanswered::join).cause().isInstanceOf(ClientClosedException.class);
+    }
+
+    @Test
     void aWaitFailsWhenItsClientIsClosed() {
         NamespaceManager closed = cluster.client();
         Lock ofClosed = closed.namespace("shop").lock("/a");

@@ -306,7 +306,7 @@ final class LeaseTicket implements CommandCall.Tracker {
             case ASKING, DONE -> {} // the session moves the call, or fails it
             case QUEUED -> {
                 done();
-                receiver.failed(new WhatnotException(code, Outcome.NOT_APPLIED, why));
+                receiver.failed(keeper.sessions().failure(code, Outcome.NOT_APPLIED, why));
             }
             case CANCELLING -> done();
         }

@@ -1,5 +1,6 @@
 package io.whatnot.client.internal.session;
 
+import io.whatnot.client.ClientClosedException;
 import io.whatnot.client.LossReason;
 import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
@@ -425,9 +426,14 @@ public final class SessionKeeper {
                 sender.cancel(call);
                 send(call.owner, call.command, call.deadlines, call.handler);
             } else {
-                sender.abort(call, new WhatnotException(code, call.outcome(), why));
+                sender.abort(call, failure(code, call.outcome(), why));
             }
         }
+    }
+
+    /** The failure of a request whose session has ended. */
+    public WhatnotException failure(ErrorCode code, Outcome outcome, String why) {
+        return closed ? new ClientClosedException(outcome) : new WhatnotException(code, outcome, why);
     }
 
     private List<CommandCall> callsOf(ClientSession session) {
