@@ -2,6 +2,7 @@ package io.whatnot.node;
 
 import io.whatnot.core.input.Secrets;
 import io.whatnot.core.model.PasswordHash;
+import io.whatnot.core.wire.CertificateDates;
 import io.whatnot.core.wire.CertifiedKey;
 import io.whatnot.core.wire.PemFile;
 import io.whatnot.node.access.JsonWebTokens;
@@ -12,6 +13,8 @@ import io.whatnot.node.raft.log.UsedFlag;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -45,10 +48,12 @@ final class FileCheck {
         NodeConfig.Tls tls = files.tls();
         if (tls != null) {
             NodeCertificate rule = new NodeCertificate(tls.certificate(), files.cluster(), files.isAlone(), warnings);
-            boolean hasCertificate = read(
-                    "tls.certificate",
-                    tls.certificate(),
-                    file -> rule.check(PemFile.certificates(file).get(0)));
+            boolean hasCertificate = read("tls.certificate", tls.certificate(), file -> {
+                List<X509Certificate> chain = PemFile.certificates(file);
+                rule.check(chain.get(0));
+                chain.forEach(each -> CertificateDates.problem("the certificate in " + file, each, Instant.now())
+                        .ifPresent(warnings));
+            });
             if (read("tls.key", tls.key(), PemFile::key) && hasCertificate) {
                 read("tls.key", tls.key(), file -> CertifiedKey.read(tls.certificate(), file));
             }

@@ -2,11 +2,15 @@ package io.whatnot.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.core.wire.PemFile;
+import io.whatnot.core.wire.TrialAuthority;
 import io.whatnot.node.config.ConfigException;
 import io.whatnot.node.config.ConfigReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -103,5 +107,16 @@ final class FileCheckTest {
         Files.createFile(folder.resolve("users"));
         assertThat(problems(gone)).isEmpty();
         assertThat(problems(gone, "--fresh")).hasSize(1);
+    }
+
+    @Test
+    void anExpiredCertificateIsNamedWithItsDate() throws IOException {
+        TrialAuthority.in(folder).issueForNodes("node", "test", List.of("127.0.0.1"), -10, Duration.ofDays(5));
+        Path certificate = folder.resolve("node.pem");
+
+        assertThat(problems("--tls.certificate=" + certificate, "--tls.key=" + folder.resolve("node.key")))
+                .isEmpty();
+        Instant end = PemFile.certificates(certificate).get(0).getNotAfter().toInstant();
+        assertThat(warnings).singleElement().asString().contains("node.pem expired at " + end);
     }
 }

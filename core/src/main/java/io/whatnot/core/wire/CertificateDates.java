@@ -16,7 +16,7 @@ public final class CertificateDates {
      *
      * @param name how the sentence calls the certificate
      */
-    static Optional<String> problem(String name, X509Certificate certificate, Instant now) {
+    public static Optional<String> problem(String name, X509Certificate certificate, Instant now) {
         Instant begin = certificate.getNotBefore().toInstant();
         Instant end = certificate.getNotAfter().toInstant();
         String clock = ", and this machine's clock shows " + now.truncatedTo(ChronoUnit.SECONDS);

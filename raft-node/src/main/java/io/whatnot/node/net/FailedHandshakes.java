@@ -43,6 +43,9 @@ final class FailedHandshakes {
     private static final Pattern REFUSAL =
             Pattern.compile("certificate|unknown.ca|alert.*internal.error", Pattern.CASE_INSENSITIVE);
 
+    /** How they word the peer's alert that this node's certificate is outside its dates. */
+    private static final Pattern EXPIRY = Pattern.compile("alert.*certificate.expired", Pattern.CASE_INSENSITIVE);
+
     private static final String ADVICE = ". If the cluster has a secret, give all instances and clients the same "
             + ClusterSecret.VARIABLE + "; otherwise check their settings for TLS";
 
@@ -80,6 +83,11 @@ final class FailedHandshakes {
         Optional<String> outdated = CertificateDates.problemOfPeer(failure);
         if (outdated.isPresent() || telling instanceof WrongSecretException) {
             warn(host, outdated.orElse(text));
+        } else if (EXPIRY.matcher(text).find()) {
+            warn(
+                    host,
+                    "it says that this node's certificate has expired. Renew it; another warning has its date. If there"
+                            + " is none, set the peer's clock");
         } else if (telling instanceof CertificateException
                 || REFUSAL.matcher(text).find()) {
             warn(host, "one side does not accept the certificate of the other (" + text + ")" + ADVICE);

@@ -46,6 +46,7 @@ final class ExpiredCertificatesClusterTest {
             SOON.untilAsserted(() -> assertThat(node.output()).contains("node.pem " + nodeExpired));
             SOON.untilAsserted(() -> assertThatThrownBy(() -> put(endpoint, "ada"))
                     .hasMessageContaining("its certificate (CN=node) " + nodeExpired));
+            assertThat(node.output()).doesNotContain("WHATNOT_SECRET");
 
             authority.issueForNodes("node", "test", HOSTS, Duration.ofDays(5));
             SOON.ignoreExceptions().untilAsserted(() -> put(endpoint, "ada"));
