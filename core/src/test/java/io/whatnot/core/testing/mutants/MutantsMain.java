@@ -66,7 +66,8 @@ final class MutantsMain {
                 .filter(mutant -> names.isEmpty() || names.contains(mutant.name()))
                 .toList();
         if (mutants.isEmpty() || (!names.isEmpty() && mutants.size() != names.size())) {
-            System.err.println("Not all of " + names + " are mutants of core/src/test/resources/mutants.");
+            System.err.println("Not all of " + names + " are mutants of core/src/test/resources/mutants."
+                    + " Give names of these files without their ending, or only --one-each, or nothing.");
             System.exit(1);
         }
         System.exit(new MutantsMain(root, compiler).run(mutants) ? 0 : 1);

@@ -57,6 +57,10 @@ public final class JsonRoutes {
         return path.equals("/version") ? version() : pages.health.at(path, query);
     }
 
+    private boolean isPage(String path) {
+        return path.equals("/version") || pages.health.at(path, List.of()) != null;
+    }
+
     private static boolean isGet(HttpRequest request) {
         return request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
     }
@@ -76,6 +80,9 @@ public final class JsonRoutes {
             return pages.metrics;
         }
         EtcdMethod<?> method = methods.get(path);
+        if (method == null && (path.equals(METRICS) || isPage(path))) {
+            throw new RefusedCall(Code.UNIMPLEMENTED, path + " takes only GET and HEAD");
+        }
         if (method == null) {
             throw new RefusedCall(
                     Code.NOT_FOUND,

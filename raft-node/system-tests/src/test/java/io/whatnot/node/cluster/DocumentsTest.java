@@ -50,7 +50,8 @@ final class DocumentsTest {
         TestSources sources = testSources();
         assertThat(promises())
                 .filteredOn(promise -> promise.tests().stream().noneMatch(sources::isRunByCi))
-                .as("promises whose tests only scripts/thorough runs; tag one of them \"slow\", or write a quick one")
+                .as(
+                        "promises whose tests all have a tag that CI leaves out; tag one of them \"slow\", or write a quick one")
                 .isEmpty();
     }
 

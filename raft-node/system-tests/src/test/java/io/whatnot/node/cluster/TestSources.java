@@ -16,7 +16,7 @@ final class TestSources {
     /** The tags whose tests .ci/run runs. It leaves out a test with any other tag. */
     private static final Set<String> TAGS_IN_CI = Set.of("slow", "faults", "releases", "containers");
 
-    private static final Pattern TAG = Pattern.compile("@Tag\\(\"(\\w+)\"\\)");
+    private static final Pattern TAG = Pattern.compile("@[\\w.]*Tag\\(\"(\\w+)\"\\)");
     private static final Pattern CLASS = Pattern.compile("(?m)^[\\w ]*class \\w+Test\\b");
     /** The formatter leaves no empty line between the annotations of a method and its name. */
     private static final Pattern METHOD = Pattern.compile("(?m)((?:^ +@.*\\n(?:.+\\n)*?)?)^ +void (\\w+)\\(");
