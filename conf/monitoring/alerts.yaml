@@ -31,6 +31,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer. A cluster of three nodes can't lose another node now."
 
+      - alert: WhatnotHasOneCopy
+        expr: max by (job) (whatnot_copies) == 1 # only elastic instances count copies
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Only one instance of {{ $labels.job }} has the cluster's data. If it crashes, the data is lost."
+          description: Run at least three instances. If they run, their logs and readiness() say why they have no copy.
+
       - alert: WhatnotLeaderChangesOften
         expr: max(changes(whatnot_term[15m])) > 4
         labels: {severity: warning}

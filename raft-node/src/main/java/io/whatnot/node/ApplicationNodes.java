@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Starts embedded nodes for the SDK. Unlike {@link NodeMain}, it changes no process-wide settings. */
+/** Starts embedded nodes for the SDK. Unlike {@link NodeMain}, it changes only settings of the Raft library. */
 public final class ApplicationNodes implements NodeStarter {
     @Override
     public EmbeddedNode start(
@@ -67,6 +67,9 @@ public final class ApplicationNodes implements NodeStarter {
      * and they would keep the application's class loader. An interrupt of the caller reaches that thread.
      */
     private static <T> T onOwnThread(Callable<T> start) throws IOException {
+        LibraryLogs.quiet();
+        // JRaft's pool keeps objects after their threads have ended, and an instance starts many threads in its life.
+        System.getProperties().putIfAbsent("jraft.recyclers.maxCapacityPerThread", "0");
         boolean wasInterrupted = Thread.interrupted();
         FutureTask<T> task = new FutureTask<>(() -> {
             if (wasInterrupted) {

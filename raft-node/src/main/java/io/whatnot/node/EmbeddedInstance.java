@@ -4,13 +4,16 @@ import io.whatnot.core.embedded.ElasticNode;
 import io.whatnot.core.engine.Engine;
 import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.Secret;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.core.wire.Leftovers;
+import io.whatnot.node.config.InstanceSettings;
 import io.whatnot.node.elastic.Instance;
 import io.whatnot.node.raft.elastic.TemporaryFolder;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,13 +29,20 @@ final class EmbeddedInstance implements ElasticNode {
         this.host = InstanceHost.open(settings, audit, FeatureLevel.NEWEST);
         this.endpoint = host.config().self().client();
         try {
-            this.instance = new Instance(host.config().cluster(), endpoint, platform, host, FeatureLevel.NEWEST);
+            this.instance = new Instance(
+                    host.config().cluster(),
+                    endpoint,
+                    platform,
+                    host,
+                    FeatureLevel.NEWEST,
+                    InstanceSettings.leaveMillis(settings));
         } catch (RuntimeException | Error e) {
             host.close();
             throw e;
         }
         try {
             instance.start();
+            MessageClasses.initialize();
         } catch (IOException | RuntimeException | Error e) {
             instance.close();
             throw e;
@@ -52,6 +62,21 @@ final class EmbeddedInstance implements ElasticNode {
     @Override
     public String waitsFor() {
         return host.waitsFor();
+    }
+
+    @Override
+    public Condition condition() {
+        return instance.condition();
+    }
+
+    @Override
+    public void sessionIs(Secret session) {
+        instance.sessionIs(session);
+    }
+
+    @Override
+    public void watchClient(BooleanSupplier isCutOff) {
+        instance.watchClient(isCutOff);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.whatnot.node;
 
+import io.whatnot.core.engine.HeapBudget;
 import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.wire.TlsFiles;
 import io.whatnot.node.config.ConfigException;
@@ -11,6 +12,7 @@ import io.whatnot.node.raft.elastic.ElasticHost;
 import io.whatnot.node.raft.elastic.Host;
 import io.whatnot.node.raft.elastic.InstanceCalls;
 import io.whatnot.node.raft.elastic.MemberId;
+import io.whatnot.node.raft.elastic.Room;
 import io.whatnot.node.raft.elastic.Seat;
 import io.whatnot.node.raft.elastic.TemporaryFolder;
 import java.io.IOException;
@@ -28,6 +30,7 @@ final class InstanceHost implements Host {
     private final int levelMax;
     private final @Nullable TlsFiles tlsFiles;
     private final ElasticHost host;
+    private final RoomGauge room;
     private volatile @Nullable WhatnotNode latest;
     private volatile Supplier<String> waitsFor = () -> "";
 
@@ -60,6 +63,7 @@ final class InstanceHost implements Host {
         this.config = config;
         this.audit = audit;
         this.levelMax = levelMax;
+        this.room = new RoomGauge(config.data(), HeapBudget.own().stateBytes(config.logBytesMax()));
         this.tlsFiles = WhatnotNode.tlsFiles(config);
         ReplicaOptions options = new ReplicaOptions(
                 config.electionTimeoutMillis(),
@@ -113,6 +117,11 @@ final class InstanceHost implements Host {
     @Override
     public Seat open(MemberId id, Seat.Owner owner) throws IOException {
         return host.open(id, owner);
+    }
+
+    @Override
+    public Room room() {
+        return room.measure();
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.whatnot.core.embedded;
 
+import io.whatnot.core.model.Secret;
+import java.util.function.BooleanSupplier;
+
 /**
  * An instance of an elastic cluster in this process. Its endpoint serves clients, or shows them the way to the members.
  * Its {@link #engine} is replaced when it drops its data, so ask for it with each connection.
@@ -7,10 +10,30 @@ package io.whatnot.core.embedded;
 public interface ElasticNode extends EmbeddedNode {
     /**
      * Hands this instance's part in the cluster to the others, and takes none again. It still shows clients the way. If
-     * no other instance is left, it serves until it is closed. Blocks for up to 20 s. {@link #close} leaves first.
+     * no other instance is left, it serves until it is closed. Blocks for up to its time for leaving.
+     * {@link #close} leaves first.
      */
     void leave();
 
     /** Why this instance has no cluster now, and what an operator can do; empty if it has one. Does not block. */
     String waitsFor();
+
+    /** How this instance is, as of a moment ago. Does not block. */
+    Condition condition();
+
+    /** Names the session of this process, which the cluster ends when the process is proven dead. Does not block. */
+    void sessionIs(Secret session);
+
+    /** Lets the instance ask whether the client of its process needs a session, and gets none. Call once. */
+    void watchClient(BooleanSupplier isCutOff);
+
+    /**
+     * How an instance is.
+     *
+     * @param unready why an old instance must not be stopped for this one yet. Once it is empty, it stays so
+     * @param failure why its node does not work now; empty if it does
+     * @param damage why only a restart can mend the process; empty if it needs none
+     * @param copies how many instances have the current data. Without a leader, only its own copy counts
+     */
+    record Condition(String unready, String failure, String damage, int copies) {}
 }

@@ -33,6 +33,7 @@ import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Secret;
 import io.whatnot.core.model.Tracing;
 import io.whatnot.core.model.UnsupportedException;
 import io.whatnot.core.protocol.EntryCodec;
@@ -42,6 +43,7 @@ import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.Settings;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.UnsupportedLevelException;
+import io.whatnot.core.state.session.Session;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.ClusterId;
 import io.whatnot.core.wire.FrameListener;
@@ -574,6 +576,14 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     @Override
     public long coveredRevision() {
         return storedTtl.coveredRevision();
+    }
+
+    @Override
+    public void died(Secret session) {
+        Session open = machine.state().sessions().get(session);
+        if (open != null) {
+            proposer.close(open.id());
+        }
     }
 
     @Override

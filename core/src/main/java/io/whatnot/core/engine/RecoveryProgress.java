@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * Shows how far a recovery is. The node's log says when it begins, reminds of it every minute, and says when it has
  * ended.
  */
-final class RecoveryProgress {
+public final class RecoveryProgress {
     private static final long REMINDER_MILLIS = TimeUnit.MINUTES.toMillis(1);
     private static final long TICK_MILLIS_MIN = TimeUnit.SECONDS.toMillis(1);
     private static final int TICKS_IN_TIME_LEFT = 100;
@@ -35,7 +35,7 @@ final class RecoveryProgress {
     }
 
     /** The time left at the given cluster time: at least 1 during a recovery, and 0 otherwise. */
-    static long leftMillis(State state, long nowMillis) {
+    public static long leftMillis(State state, long nowMillis) {
         return state.isRecovering() ? Math.max(1, state.recoveringUntilMillis() - nowMillis) : 0;
     }
 

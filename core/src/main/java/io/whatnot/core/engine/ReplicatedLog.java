@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.Secret;
 import io.whatnot.core.protocol.EntryCodec;
 import io.whatnot.core.protocol.RequestCodec;
 import io.whatnot.core.state.State;
@@ -63,6 +64,11 @@ public interface ReplicatedLog extends AutoCloseable {
 
     /** Whether the log has room for more entries. If not, only priority requests should be appended. */
     boolean hasRoom();
+
+    /** Why only priority requests may be appended now, although the log has room; empty if there is no such reason. */
+    default String whyPaused() {
+        return "";
+    }
 
     /** The term as far as this node knows; 1 for a log without elections. */
     default long term() {
@@ -374,6 +380,9 @@ public interface ReplicatedLog extends AutoCloseable {
         default long coveredRevision() {
             return 0;
         }
+
+        /** The process with this session has ended for ever. A leader closes the session for it. For any thread. */
+        default void died(Secret session) {}
 
         /** The current state, for a snapshot. Holding it costs nothing. */
         State image();

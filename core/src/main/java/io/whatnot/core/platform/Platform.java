@@ -52,6 +52,19 @@ public interface Platform {
         return Fate.unknown("this platform can't prove that a process has ended");
     }
 
+    /**
+     * What an operator can do to get a proof that this process has ended; empty if nothing. It is shown only when the
+     * cluster has waited for a minute, because a wrong step can cause two clusters. Does not block.
+     */
+    default String remedyFor(Identity process) {
+        return "";
+    }
+
+    /** How the platform replaces this instance. Called once, after {@link #identify} has succeeded. */
+    default Replacement replacement() throws IOException {
+        return Replacement.UNKNOWN;
+    }
+
     /** Where the record of the cluster with this name is kept; empty if the platform has no such place. Does not block. */
     default Optional<RecordStore> recordOf(String cluster) {
         return Optional.empty();
@@ -89,6 +102,23 @@ public interface Platform {
                             + " characters; shorten it to at most " + LENGTH_MAX);
                 }
             }
+        }
+    }
+
+    /**
+     * How a platform replaces an instance.
+     *
+     * @param gracePeriod the time from SIGTERM to the kill; empty if unknown. The time for leaving follows it
+     * @param warnings for the log: what in the deployment can lose the data in an update, each with its way out
+     */
+    record Replacement(Optional<Duration> gracePeriod, List<String> warnings) {
+        /** For a platform that does not say. */
+        public static final Replacement UNKNOWN = new Replacement(Optional.empty(), List.of());
+
+        /** Checks for null, and copies the list. */
+        public Replacement {
+            Objects.requireNonNull(gracePeriod, "gracePeriod must not be null");
+            warnings = List.copyOf(warnings);
         }
     }
 

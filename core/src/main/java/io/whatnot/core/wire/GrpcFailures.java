@@ -101,10 +101,9 @@ public final class GrpcFailures {
             return new Explanation("there is no network route to the host");
         }
         if (cause instanceof ConnectException) {
-            return new Explanation(
-                    text.contains("refused")
-                            ? "connection refused: no process listens on this port"
-                            : "no connection in time");
+            return text.contains("refused")
+                    ? new Explanation(Reason.NOBODY_LISTENS, "connection refused: no process listens on this port")
+                    : new Explanation("no connection in time");
         }
         if (cause instanceof WrongSecretException wrong) {
             Reason reason = wrong.isOfThisCluster() ? Reason.OTHER_SECRET : Reason.TLS_DIFFERS;

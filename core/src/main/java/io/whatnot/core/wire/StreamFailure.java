@@ -29,6 +29,8 @@ public record StreamFailure(Kind kind, Reason reason, String message) {
         OTHER,
         /** The connection broke, and nothing more is known. */
         BROKE,
+        /** The machine has refused the connection. */
+        NOBODY_LISTENS,
         /** Only one side uses TLS, or the peer has nothing like this cluster's secret. It may be any program. */
         TLS_DIFFERS,
         /** The peer has a secret for this cluster, but another one. */

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads the settings of an elastic instance: those of a node, but with its own endpoint instead of a list of nodes. */
 public final class InstanceSettings {
     private static final String ENDPOINT = "endpoint";
+    private static final String LEAVE = "leaveMillis";
+    private static final Setting.Range LEAVE_RANGE = new Setting.Range(500, 86_400_000, Setting.Unit.MILLIS);
     private static final int PORT_MAX = 65_535;
 
     /** Only the checks of the configuration see this name. Each seat has its own. */
@@ -33,6 +35,11 @@ public final class InstanceSettings {
         return Path.of(data.isEmpty() ? System.getProperty("java.io.tmpdir") : data);
     }
 
+    /** The time for leaving, in settings that {@link #read} has accepted; 0 if they name none. */
+    public static long leaveMillis(Map<String, String> settings) {
+        return LEAVE_RANGE.parse(settings.getOrDefault(LEAVE, "").strip()).orElse(0);
+    }
+
     /**
      * Returns the configuration for each of the instance's seats.
      *
@@ -47,6 +54,10 @@ public final class InstanceSettings {
         if (wrong != null) {
             problems.add("this instance's address is invalid: " + wrong
                     + ". Set WHATNOT_ADDRESS to host:port, where the other instances can reach it");
+        }
+        String leave = ofNode.remove(LEAVE);
+        if (leave != null && leaveMillis(settings) == 0) {
+            problems.add("setting " + LEAVE + " is \"" + leave + "\"; write " + LEAVE_RANGE.rule());
         }
         for (Setting setting : OF_OTHER_NODES) {
             if (settings.containsKey(setting.key())) {

@@ -1,7 +1,9 @@
 package io.whatnot.node.elastic;
 
+import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.node.raft.elastic.Generation;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -15,11 +17,11 @@ import org.slf4j.LoggerFactory;
 final class Departure {
     private static final Logger LOG = LoggerFactory.getLogger(Departure.class);
 
-    /** Platforms usually kill a process 30 s after SIGTERM. */
-    static final long MILLIS_MAX = 20_000;
-
     /** The time for the last write of the record. */
     static final long RECORD_MILLIS = 3_000;
+
+    private static final String REMEDY = "Let a readiness probe ask readiness(), so that an old instance stops only"
+            + " when a new one has the data. Or give the instances a longer grace period, or the setting leaveMillis.";
 
     private static final long POLL_MILLIS = 20;
     private static final long LIST_MILLIS = 500;
@@ -29,41 +31,64 @@ final class Departure {
     private final Others others;
     private final @Nullable Records records;
     private final Supplier<Optional<Steward>> steward;
-    private final long deadline;
+    private final LeaveTime time;
     /** From then on, the list has all instances that had begun to start before this departure. */
     private final long listIsFreshAt;
 
     private boolean hasSaidWhy;
-    private boolean hasSaidLast;
+    private boolean hasWarned;
 
-    Departure(Loop loop, Self self, Others others, @Nullable Records records, Supplier<Optional<Steward>> steward) {
+    Departure(
+            Loop loop,
+            Self self,
+            Others others,
+            @Nullable Records records,
+            Supplier<Optional<Steward>> steward,
+            LeaveTime time) {
         this.loop = loop;
         this.self = self;
         this.others = others;
         this.records = records;
         this.steward = steward;
-        this.deadline = loop.now() + MILLIS_MAX;
+        this.time = time;
         Duration age = others.listAge();
-        this.listIsFreshAt = age.compareTo(Duration.ofMillis(MILLIS_MAX)) < 0 ? loop.now() + age.toMillis() : deadline;
+        this.listIsFreshAt =
+                loop.now() + (age.compareTo(Duration.ofMillis(time.millis())) < 0 ? age.toMillis() : time.millis());
     }
 
     /** Completes when this instance has no data, or nobody can take it, or the time is over. */
     CompletableFuture<Boolean> await() {
         CompletableFuture<Boolean> over = new CompletableFuture<>();
-        loop.after(Math.max(deadline - loop.now(), LIST_MILLIS), () -> {
-            if (over.complete(false) && !isLast()) {
-                LOG.warn(
-                        "this instance could not leave its cluster within {} s; for the others, its end is a crash",
-                        MILLIS_MAX / 1_000);
-            }
-        });
+        loop.after(Math.max(time.deadline() - loop.now(), LIST_MILLIS), () -> over.complete(false));
         check(over);
         return over.whenComplete((isInTime, failure) -> {
-            if (isLast() && !hasSaidLast) {
-                hasSaidLast = true;
-                LOG.warn("This is the last instance. The cluster's data ends with it.");
+            if (self.replica() != Report.Replica.NONE && !hasWarned) {
+                hasWarned = true;
+                LOG.warn(isLast() ? warningOfEnd() : warningOfDelay());
             }
         });
+    }
+
+    private String warningOfEnd() {
+        String why = hindrances();
+        return why.isEmpty()
+                ? "This is the last instance. The cluster's data ends with it."
+                : "This is the last instance with the cluster's data, which ends with it: " + why + ". " + REMEDY;
+    }
+
+    private String warningOfDelay() {
+        String why = hindrances();
+        return "This instance could not leave its cluster within " + ReadableDuration.ofMillis(time.millis())
+                + ", so for the others its end is a crash. "
+                + (steward.get().isEmpty()
+                        ? self.contact() == null ? "It reaches no leader. " : "The leader has not removed it. "
+                        : "It still leads, and the changes that no other instance has are lost"
+                                + (why.isEmpty() ? "" : ": " + why) + ". ")
+                + REMEDY;
+    }
+
+    private String hindrances() {
+        return String.join("; ", steward.get().map(Steward::hindrances).orElse(List.of()));
     }
 
     private void check(CompletableFuture<Boolean> over) {
@@ -72,7 +97,7 @@ final class Departure {
         }
         if (self.replica() == Report.Replica.NONE) {
             over.complete(true);
-        } else if (!isLast()) {
+        } else if (!isFree()) {
             loop.after(POLL_MILLIS, () -> check(over));
         } else if (loop.now() - listIsFreshAt < 0) {
             if (!hasSaidWhy) {
@@ -84,15 +109,20 @@ final class Departure {
             loop.after(POLL_MILLIS, () -> check(over));
         } else {
             others.list().exceptionally(failure -> Set.of()).thenAccept(listed -> {
-                if (isLast()
+                if (isFree()
                         && steward.get()
-                                .filter(it -> listed.stream().anyMatch(it::mayBeStarting))
+                                .filter(it -> listed.stream().anyMatch(it::isNewcomer))
                                 .isEmpty()) {
                     over.complete(true);
                 }
                 loop.after(LIST_MILLIS, () -> check(over));
             });
         }
+    }
+
+    /** The last voter serves the other instances until they have finished their work, and closed their sessions. */
+    private boolean isFree() {
+        return steward.get().filter(it -> it.isLast() && !it.isNeeded()).isPresent();
     }
 
     private boolean isLast() {

@@ -16,8 +16,17 @@ interface Grounds {
     /** Why these instances must wait, for whom, and what an operator can do; empty if they need not. */
     String objection(Roll roll);
 
-    /** What an operator can do if an absent instance is known to be gone. */
+    /** Advice that can cause two clusters waits until the trouble has lasted. */
+    static boolean hasLasted(Self self) {
+        return self.millisWithoutLeader() >= 60_000;
+    }
+
+    /** A further sentence for an objection; empty while the trouble is young. */
     static String remedy(Self self) {
+        return hasLasted(self) ? ". " + founding(self) : "";
+    }
+
+    static String founding(Self self) {
         return "If you are sure that no instance runs which this one can't reach, run \"whatnot found --connect "
                 + self.id().endpoint() + " --accept-two-clusters\"";
     }

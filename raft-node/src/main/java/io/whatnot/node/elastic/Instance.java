@@ -2,6 +2,8 @@ package io.whatnot.node.elastic;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.whatnot.core.embedded.ElasticNode;
+import io.whatnot.core.model.Secret;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.node.raft.elastic.Host;
@@ -13,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -49,13 +52,15 @@ public final class Instance implements AutoCloseable {
      *
      * @param endpoint where clients reach it
      * @param levelMax the newest feature level that it supports
+     * @param leaveMillis its time for leaving; 0 to follow the platform
      */
-    public Instance(String cluster, String endpoint, Platform platform, Host host, int levelMax) {
+    public Instance(String cluster, String endpoint, Platform platform, Host host, int levelMax, long leaveMillis) {
         this.host = host;
         platformCalls.allowCoreThreadTimeOut(true);
         this.loop = new Loop(scheduler, platformCalls, System::currentTimeMillis);
         try {
-            this.participant = new Participant(loop, cluster, endpoint, platform, host, levelMax, new SecureRandom());
+            this.participant =
+                    new Participant(loop, cluster, endpoint, platform, host, levelMax, leaveMillis, new SecureRandom());
         } catch (RuntimeException e) {
             scheduler.close();
             throw e;
@@ -71,10 +76,25 @@ public final class Instance implements AutoCloseable {
         participant.start();
     }
 
-    /** See {@link io.whatnot.core.embedded.ElasticNode#leave}. */
+    /** See {@link ElasticNode#condition}. */
+    public ElasticNode.Condition condition() {
+        return participant.vitals().condition();
+    }
+
+    /** See {@link ElasticNode#sessionIs}. */
+    public void sessionIs(Secret session) {
+        loop.execute(() -> participant.sessionIs(session));
+    }
+
+    /** See {@link ElasticNode#watchClient}. */
+    public void watchClient(BooleanSupplier isCutOff) {
+        participant.vitals().watchClient(isCutOff);
+    }
+
+    /** See {@link ElasticNode#leave}. */
     public synchronized void leave() {
         if (!isClosed) {
-            await(participant::leave, Departure.MILLIS_MAX + STOP_MILLIS);
+            await(participant::leave, participant.leaveMillis() + STOP_MILLIS);
         }
     }
 
@@ -84,7 +104,7 @@ public final class Instance implements AutoCloseable {
             return;
         }
         isClosed = true;
-        await(participant::close, Departure.MILLIS_MAX + Departure.RECORD_MILLIS + STOP_MILLIS);
+        await(participant::close, participant.leaveMillis() + Departure.RECORD_MILLIS + STOP_MILLIS);
         scheduler.close();
         platformCalls.shutdownNow();
         host.close();

@@ -1,5 +1,6 @@
 package io.whatnot.node.elastic;
 
+import io.whatnot.core.model.Secret;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.node.raft.elastic.Generation;
@@ -8,9 +9,11 @@ import io.whatnot.node.raft.elastic.MemberId;
 import io.whatnot.node.raft.elastic.Seat;
 import io.whatnot.node.raft.v1.ElasticMessages.InstanceReport;
 import io.whatnot.node.raft.v1.ElasticMessages.InstanceRun;
+import io.whatnot.node.raft.v1.ElasticMessages.LeaveTimes;
 import io.whatnot.node.raft.v1.ElasticMessages.Member;
 import io.whatnot.node.raft.v1.ElasticMessages.RaftGeneration;
 import io.whatnot.node.raft.v1.ElasticMessages.ReplicaState;
+import io.whatnot.node.raft.v1.ElasticMessages.SessionSecret;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -43,7 +46,18 @@ final class Messages {
                 .setLeaving(report.isLeaving())
                 .setWilling(report.isWilling())
                 .setBallot(report.ballot())
-                .setTopRevision(report.topRevision());
+                .setTopRevision(report.topRevision())
+                .setLevel(status.level())
+                .setStateBytes(status.stateBytes())
+                .setStrained(report.isStrained())
+                .setObstacle(report.obstacle());
+        Optional.ofNullable(report.leaveTimes())
+                .ifPresent(times -> message.setLeaveTimes(LeaveTimes.newBuilder()
+                        .setPatienceMillis(times.patienceMillis())
+                        .setLeftMillis(times.leftMillis())));
+        Optional.ofNullable(report.session())
+                .ifPresent(secret -> message.setSession(
+                        SessionSecret.newBuilder().setHigh(secret.high()).setLow(secret.low())));
         Optional.ofNullable(report.generation()).map(Messages::of).ifPresent(message::setGeneration);
         Optional.ofNullable(status.leader()).map(Messages::of).ifPresent(message::setLeader);
         Optional.ofNullable(report.contact()).map(Messages::of).ifPresent(message::setContact);
@@ -62,8 +76,11 @@ final class Messages {
                 message.getLastTerm(),
                 message.getLastIndex(),
                 message.getAppliedIndex(),
-                0,
+                message.getLevel(),
+                message.getStateBytes(),
                 false);
+        LeaveTimes times = message.getLeaveTimes();
+        SessionSecret secret = message.getSession();
         return new Report(
                 read(message.getRun()),
                 message.getService(),
@@ -80,7 +97,13 @@ final class Messages {
                 message.getLeaving(),
                 message.getWilling(),
                 message.getBallot(),
-                message.getTopRevision());
+                message.getTopRevision(),
+                message.hasLeaveTimes()
+                        ? new Report.LeaveTimes(times.getPatienceMillis(), times.getLeftMillis())
+                        : null,
+                message.getStrained(),
+                message.getObstacle(),
+                message.hasSession() ? new Secret(secret.getHigh(), secret.getLow()) : null);
     }
 
     static InstanceRun of(Run run) {

@@ -4,8 +4,12 @@ import io.whatnot.core.state.TtlBounds;
 import io.whatnot.node.raft.elastic.Generation;
 import io.whatnot.node.raft.elastic.MemberId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +24,8 @@ final class NoRecordRegister implements Register {
     private final Others others;
     private final Roster roster;
     private final Generation generation;
+    private final Map<String, Long> missingSince = new TreeMap<>();
+    private final Trouble incomplete;
     private boolean isLooking;
     private boolean isClosed;
 
@@ -29,6 +35,13 @@ final class NoRecordRegister implements Register {
         this.others = others;
         this.roster = roster;
         this.generation = generation;
+        this.incomplete = new Trouble(
+                loop,
+                endpoint -> LOG.warn(
+                        "the instance {} runs, but is missing from {}. With trustAfter, that can cause two clusters."
+                                + " List all instances, also those that are not ready, or remove trustAfter",
+                        endpoint,
+                        self.service()));
     }
 
     @Override
@@ -76,6 +89,7 @@ final class NoRecordRegister implements Register {
         }
         isLooking = true;
         others.list()
+                .thenApply(this::checked)
                 .thenCompose(listed -> others.ask(
                         listed.stream()
                                 .filter(endpoint -> !endpoint.equals(self.id().endpoint()))
@@ -86,6 +100,24 @@ final class NoRecordRegister implements Register {
                                 .toList(),
                         this::heard))
                 .whenComplete((answers, failure) -> isLooking = false);
+    }
+
+    /** A list that leaves out an instance which runs must not be trusted. */
+    private Set<String> checked(Set<String> listed) {
+        others.trustedAfter().ifPresent(time -> {
+            Set<String> missing = roster.present()
+                    .map(Roster.Entry::report)
+                    .filter(report -> !report.isLeaving() && !listed.contains(report.endpoint()))
+                    .map(Report::endpoint)
+                    .collect(Collectors.toSet());
+            missingSince.keySet().retainAll(missing);
+            missing.forEach(endpoint -> missingSince.putIfAbsent(endpoint, loop.now()));
+            missingSince.entrySet().stream()
+                    .filter(since -> loop.now() - since.getValue() >= time.toMillis())
+                    .findFirst()
+                    .ifPresent(since -> incomplete.is(since.getKey()));
+        });
+        return listed;
     }
 
     private void heard(Report other) {

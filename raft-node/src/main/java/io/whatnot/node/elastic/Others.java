@@ -24,6 +24,9 @@ final class Others {
 
     private static final long ASK_MILLIS = 1_000;
 
+    /** A check-in that fails begins a search, which a starved machine can't afford. */
+    static final long CHECK_IN_MILLIS = 3_000;
+
     /** For requests that start or stop a replica. */
     private static final long ORDER_MILLIS = 5_000;
 
@@ -38,7 +41,7 @@ final class Others {
     }
 
     /** An instance's response. */
-    record Answer(Report report, boolean isDone, Verdict verdict, long againMillis) {}
+    record Answer(Report report, boolean isDone, Verdict verdict, long againMillis, int copies) {}
 
     /** The answers of several instances, and why the rest gave none; both by endpoint. */
     record Answers(Map<String, Answer> answers, Map<String, Absence> problems) {
@@ -71,14 +74,21 @@ final class Others {
                 .exceptionally(failure -> Platform.Fate.unknown(Loop.reason(failure)));
     }
 
+    String remedyFor(Run run) {
+        return platform.remedyFor(run.identity());
+    }
+
     CompletableFuture<Answer> send(String endpoint, InstanceRequest request) {
-        long millis = request.hasSeal() || request.hasLead() ? ORDER_MILLIS : ASK_MILLIS;
+        long millis = request.hasSeal() || request.hasLead()
+                ? ORDER_MILLIS
+                : request.hasCheckIn() ? CHECK_IN_MILLIS : ASK_MILLIS;
         return loop.back(calls.call(endpoint, request, millis)
                 .thenApply(response -> new Answer(
                         Messages.read(response.getReport()),
                         response.getDone(),
                         response.getVerdict(),
-                        response.getAgainMillis())));
+                        response.getAgainMillis(),
+                        response.getCopies())));
     }
 
     /** Asks for reports, and passes each to the listener when it arrives. */

@@ -1,5 +1,7 @@
 package io.whatnot.node.elastic;
 
+import io.whatnot.core.model.ReadableDuration;
+import io.whatnot.core.model.Secret;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.node.raft.elastic.Generation;
 import io.whatnot.node.raft.elastic.Host;
@@ -29,7 +31,7 @@ final class Participant {
     private static final long IDENTIFY_MILLIS = 1_000;
 
     /** A platform may learn only after a few seconds that a process runs. */
-    private static final long QUIET_MILLIS = 5_000;
+    private static final long QUIET_MILLIS = 15_000;
 
     private final Loop loop;
     private final Platform platform;
@@ -41,11 +43,16 @@ final class Participant {
     private final Trouble waiting;
     private final Trouble anonymous;
     private final Seeker seeker;
+    private final Deaths deaths;
+    private final Vitals vitals;
+    private final boolean hasOwnLeaveTime;
+    private volatile long leaveMillis;
 
     private @Nullable Steward steward;
     private @Nullable Departure departure;
     private boolean isClosed;
 
+    /** @param leaveMillis 0 to follow the platform */
     Participant(
             Loop loop,
             String cluster,
@@ -53,6 +60,7 @@ final class Participant {
             Platform platform,
             Host host,
             int levelMax,
+            long leaveMillis,
             RandomGenerator random) {
         this.loop = loop;
         this.platform = platform;
@@ -68,13 +76,21 @@ final class Participant {
         this.waiting = new Trouble(loop, problem -> LOG.warn("Waiting for cluster \"{}\": {}.", cluster, problem));
         this.anonymous = new Trouble(
                 loop, problem -> LOG.warn("this instance can't vote until its platform has described it: {}", problem));
+        this.hasOwnLeaveTime = leaveMillis != 0;
+        this.leaveMillis = hasOwnLeaveTime ? leaveMillis : LeaveTime.USUAL_MILLIS;
+        this.deaths = new Deaths(loop, self, others);
+        this.vitals = new Vitals(loop, self, host, waiting, this::inOffice, this::changed);
         this.seeker = new Seeker(
                 loop,
                 self,
                 others,
                 waiting,
                 () -> new Search(loop, self, others, records, takeovers.get(), waiting, random, this::changed),
-                this::inOffice);
+                answer -> {
+                    deaths.heard(answer.report());
+                    vitals.heard(answer);
+                },
+                vitals::publish);
     }
 
     /** Called once, before anything runs on the loop. */
@@ -82,7 +98,24 @@ final class Participant {
         self.open();
         calls.answerWith(request -> CompletableFuture.supplyAsync(() -> answer(request), loop));
         loop.execute(() -> identify(loop.now()));
+        loop.execute(vitals::watch);
         loop.execute(seeker::wake);
+    }
+
+    void sessionIs(Secret session) {
+        self.sessionIs(session);
+        if (self.contact() != null) {
+            seeker.wake();
+        }
+    }
+
+    Vitals vitals() {
+        return vitals;
+    }
+
+    /** For any thread. */
+    long leaveMillis() {
+        return leaveMillis;
     }
 
     private void identify(long begunAt) {
@@ -90,7 +123,9 @@ final class Participant {
             if (failure == null) {
                 anonymous.isOver();
                 self.identifiedAs(identity);
+                askForReplacement();
             } else if (!isClosed) {
+                self.notIdentified(Loop.reason(failure));
                 if (loop.now() - begunAt >= QUIET_MILLIS) {
                     anonymous.is(Loop.reason(failure));
                 } else {
@@ -99,6 +134,33 @@ final class Participant {
                 loop.after(IDENTIFY_MILLIS, () -> identify(begunAt));
             }
         });
+    }
+
+    private void askForReplacement() {
+        loop.platform("replacement", platform::replacement).whenComplete((replacement, failure) -> {
+            if (failure == null) {
+                replacement.warnings().forEach(warning -> LOG.warn("{}", warning));
+                replacement.gracePeriod().ifPresent(this::fitInto);
+            } else if (!isClosed) {
+                LOG.debug("the platform has not said how it replaces this instance", failure);
+                loop.after(QUIET_MILLIS, this::askForReplacement);
+            }
+        });
+    }
+
+    private void fitInto(Duration grace) {
+        long fits = LeaveTime.within(grace);
+        if (!hasOwnLeaveTime) {
+            leaveMillis = fits;
+        }
+        if (fits < LeaveTime.SAFE_MILLIS || grace.compareTo(Duration.ofMillis(leaveMillis)) < 0) {
+            LOG.warn(
+                    "the platform kills this instance {} after SIGTERM, but it needs up to {} to hand over its data."
+                            + " A stop can then be a crash. Lengthen the grace period; in Kubernetes that is"
+                            + " terminationGracePeriodSeconds, less the time of a preStop hook",
+                    ReadableDuration.of(grace),
+                    ReadableDuration.ofMillis(hasOwnLeaveTime ? leaveMillis : LeaveTime.USUAL_MILLIS));
+        }
     }
 
     private void changed() {
@@ -114,7 +176,10 @@ final class Participant {
         }
         Seat.Status status = self.status();
         if (steward == null && self.replica() == Report.Replica.RUNNING && status.serves()) {
-            steward = new Steward(loop, self, others, records, status.term(), this::changed);
+            steward = new Steward(loop, self, others, records, deaths, status.term(), this::changed);
+        }
+        if (steward == null && self.isLeaving() && self.hasSeat()) {
+            self.seat().pauseWrites(true); // if it is elected, it first has to learn who stays
         }
         return Optional.ofNullable(steward);
     }
@@ -148,8 +213,9 @@ final class Participant {
 
     private Departure departure() {
         if (departure == null) {
-            departure = new Departure(loop, self, others, records, this::inOffice);
-            self.leave();
+            LeaveTime time = new LeaveTime(loop.now(), leaveMillis);
+            departure = new Departure(loop, self, others, records, this::inOffice, time);
+            self.leave(time);
             changed();
         }
         return departure;
@@ -161,6 +227,7 @@ final class Participant {
         return leave().thenCompose(left -> {
                     isClosed = true;
                     seeker.stop();
+                    vitals.stop();
                     return departure().endCluster();
                 })
                 .whenComplete((ended, failure) -> {
@@ -218,6 +285,11 @@ final class Participant {
             return problem.isEmpty() || anonymous.text().isEmpty()
                     ? problem
                     : problem + ". This instance can't vote until its platform has described it: " + anonymous.text();
+        }
+
+        @Override
+        public int copies() {
+            return vitals.condition().copies();
         }
 
         @Override

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Chooses a leader's next change of the members, from the lineup and the check-ins. Changes nothing itself. */
@@ -21,17 +22,21 @@ final class Plan {
     static final int LEARNERS = 2;
 
     /** The fewest voters that outlive a crash. */
-    private static final int SAFE_VOTERS = 3;
+    static final int SAFE_VOTERS = 3;
 
     /** How long a learner must be up to date before it votes, so that an instance that crashes at its start does no harm. */
     private static final long STEADY_MILLIS = 5_000;
 
     private static final long STEADY_MILLIS_IF_UNSAFE = 1_000;
 
-    /** How long a voter that leaves waits for its successor. */
-    private static final long SUCCESSOR_MILLIS = 10_000;
+    /** A leader that is leaving hands over to another that is leaving only if that gains this time. */
+    private static final long WORTHWHILE_MILLIS = 5_000;
+
+    /** How long writes wait for a successor that has stopped checking in. On a starved machine it may only be slow. */
+    private static final long SUCCESSOR_SILENT_MILLIS = 10_000;
 
     private static final long SLOW_LEARNER_MILLIS = 30_000;
+    private static final String SHORT = "it is short of memory or disk, and another instance takes its copy";
 
     /** A change, and its reason for the log. */
     record Step(Kind kind, MemberId member, String reason) {}
@@ -64,8 +69,13 @@ final class Plan {
         this.staying = living.stream().filter(voter -> !isLeaving(voter)).toList();
     }
 
-    /** @param mayVote whether the record lists a learner */
-    Optional<Step> next(Predicate<MemberId> mayVote) {
+    /**
+     * Returns the change that is due.
+     *
+     * @param mayVote whether the record lists a learner
+     * @param listsNewcomer whether the platform may list an instance that is starting
+     */
+    Optional<Step> next(Predicate<MemberId> mayVote, boolean listsNewcomer) {
         return handOver()
                 .or(this::removeSilentVoter)
                 .or(() -> nominees().stream()
@@ -75,17 +85,43 @@ final class Plan {
                 .or(this::removeLearner)
                 .or(this::removeSurplusLearner)
                 .or(this::addLearner)
-                .or(this::removeLeaver);
+                .or(this::removeSurplusVoter)
+                .or(() -> removeLeaver(listsNewcomer));
     }
 
     /** A leader that removed itself from two voters could leave nobody who can be elected. So it hands over first. */
     private Optional<Step> handOver() {
-        return staying.stream()
-                .filter(voter -> own.isLeaving() && roster.isAlive(voter))
+        Report.LeaveTimes times = own.leaveTimes();
+        return living.stream()
+                .filter(roster::isAlive)
                 .flatMap(voter -> roster.of(voter).stream())
                 .filter(Roster.Entry::isUpToDate)
-                .max(Comparator.comparingLong(entry -> entry.report().status().appliedIndex()))
-                .map(entry -> new Step(Kind.HAND_OVER, entry.id(), "this instance is leaving"));
+                .filter(entry -> times != null
+                        ? entry.leftMillis() > times.leftMillis() + WORTHWHILE_MILLIS
+                        : own.isStrained() && !entry.isStrained() && !isLeaving(entry.id()))
+                .max(Comparator.comparingLong(Roster.Entry::leftMillis)
+                        .thenComparing(entry -> !entry.isStrained())
+                        .thenComparingLong(entry -> entry.report().status().appliedIndex()))
+                .map(entry -> new Step(
+                        Kind.HAND_OVER,
+                        entry.id(),
+                        times != null ? "this instance is leaving" : "this instance is short of memory or disk"));
+    }
+
+    /**
+     * Whether a change could now be acknowledged that only leaving instances have, although another is to get the data. A
+     * leader that stays has each change itself.
+     */
+    boolean pausesWrites() {
+        long certainToStay =
+                staying.stream().filter(voter -> roster.of(voter).isPresent()).count();
+        boolean hasSuccessor = lineup.members().stream()
+                        .anyMatch(member ->
+                                !member.equals(own.id()) && roster.of(member).isEmpty() && !roster.isSilent(member))
+                || roster.all()
+                        .filter(entry -> entry.keepsData() && entry.wasHeardWithin(SUCCESSOR_SILENT_MILLIS))
+                        .anyMatch(entry -> !entry.report().isLeaving() && !ended.contains(entry.id()));
+        return own.isLeaving() && 2 * certainToStay < lineup.voters().size() && hasSuccessor;
     }
 
     /** One of three stays until it has a successor or is certainly gone, because it may come back. */
@@ -103,11 +139,14 @@ final class Plan {
     List<MemberId> nominees() {
         boolean isSuccession = staying.size() < lineup.voters().size();
         long steadyMillis = isSuccession ? 0 : staying.size() < SAFE_VOTERS ? STEADY_MILLIS_IF_UNSAFE : STEADY_MILLIS;
-        return learners()
+        long strained = staying.stream().filter(this::isStrained).count();
+        List<Roster.Entry> best = learners()
                 .filter(entry -> entry.isUpToDateFor(steadyMillis) && roster.isAlive(entry.id()))
-                .sorted(apartFrom(staying))
-                .limit(Math.max(0, VOTERS - staying.size()))
-                .map(Roster.Entry::id)
+                .sorted(Comparator.comparing(Roster.Entry::isStrained).thenComparing(apartFrom(staying)))
+                .toList();
+        return IntStream.range(0, best.size())
+                .filter(i -> i < VOTERS - staying.size() + (best.get(i).isStrained() ? 0 : strained))
+                .mapToObj(i -> best.get(i).id())
                 .toList();
     }
 
@@ -124,8 +163,14 @@ final class Plan {
 
     /** A silent learner may come back after another has got its place. */
     private Optional<Step> removeSurplusLearner() {
-        if (staying.size() < VOTERS || learners().count() <= LEARNERS) {
+        if (staying.size() < VOTERS) {
             return Optional.empty();
+        }
+        if (learners().count() <= LEARNERS) {
+            return learners()
+                    .filter(entry -> entry.isStrained() && clients().findAny().isPresent())
+                    .findFirst()
+                    .map(entry -> new Step(Kind.REMOVE_LEARNER, entry.id(), SHORT));
         }
         return learners()
                 .min(Comparator.comparing(Roster.Entry::isUpToDate))
@@ -138,15 +183,29 @@ final class Plan {
                 .map(entry -> new Step(Kind.ADD_LEARNER, entry.id(), "it has started its replica"));
     }
 
+    /** There is one too many when a learner has got the place of a voter whose host is strained. */
+    private Optional<Step> removeSurplusVoter() {
+        return staying.stream()
+                .filter(voter -> staying.size() > VOTERS && !voter.equals(own.id()))
+                .filter(voter -> isStrained(voter) || !own.isStrained())
+                .max(Comparator.comparing(this::isStrained))
+                .map(voter ->
+                        new Step(Kind.REMOVE_VOTER, voter, isStrained(voter) ? SHORT : "there are enough voters"));
+    }
+
     /** Waits until it is clear which voters live, so that those who remain are not a dead one and the leader. */
-    private Optional<Step> removeLeaver() {
+    private Optional<Step> removeLeaver(boolean listsNewcomer) {
         if (!living.stream().allMatch(voter -> roster.isAlive(voter) || isLeaving(voter))) {
             return Optional.empty();
         }
-        long patienceMillis = staying.size() < VOTERS && hasSuccessorInSight() ? SUCCESSOR_MILLIS : 0;
+        boolean awaitsSuccessor = (listsNewcomer && needsNewcomer())
+                || (staying.size() < VOTERS
+                        && (hasSuccessorInSight()
+                                || roster.present()
+                                        .anyMatch(entry -> isNewcomer(entry.id().endpoint()))));
         return living.stream()
                 .flatMap(voter -> roster.of(voter).stream())
-                .filter(entry -> entry.isLeavingFor(patienceMillis))
+                .filter(entry -> awaitsSuccessor ? entry.mustGo() : isLeaving(entry.id()))
                 .min(Comparator.comparing(entry -> roster.isAlive(entry.id())))
                 .map(entry -> new Step(Kind.REMOVE_VOTER, entry.id(), whyUseless(entry.id())));
     }
@@ -157,12 +216,38 @@ final class Plan {
                 .anyMatch(some -> some.findAny().isPresent());
     }
 
+    /** Whether voters are leaving, and too few stay to outlive a crash. They then wait even for a process that is starting. */
+    boolean needsNewcomer() {
+        return staying.size() < Math.min(SAFE_VOTERS, living.size());
+    }
+
+    /** Whether the instance at this endpoint may become a member later, as it has not said that it never will. */
+    boolean isNewcomer(String endpoint) {
+        return !endpoint.equals(own.endpoint())
+                && roster.at(endpoint)
+                        .map(Roster.Entry::report)
+                        .filter(report -> report.isLeaving()
+                                || report.levelMax() < own.status().level()
+                                || lineup.voters().contains(report.id()))
+                        .isEmpty();
+    }
+
+    /** How many members have the current data. One that has had no time to check in counts. */
+    int copies() {
+        return (int) lineup.members().stream()
+                .filter(member -> !roster.isSilent(member) && !ended.contains(member))
+                .filter(member ->
+                        roster.of(member).map(Roster.Entry::isUpToDate).orElse(true))
+                .count();
+    }
+
     /** Whether this plain client is to start a replica. */
     boolean calls(Roster.Entry client) {
         long free = LEARNERS - learners().count() - called().count();
         // An instance that was called and is a client again may fail in the same way.
-        Comparator<Roster.Entry> best =
-                Comparator.comparing(Roster.Entry::wasCalledLately).thenComparing(apartFrom(lineup.members()));
+        Comparator<Roster.Entry> best = Comparator.comparing(Roster.Entry::isStrained)
+                .thenComparing(Roster.Entry::wasCalledLately)
+                .thenComparing(apartFrom(lineup.members()));
         return clients().filter(other -> best.compare(other, client) < 0).count() < free
                 && clients().anyMatch(client::equals);
     }
@@ -186,8 +271,11 @@ final class Plan {
                 .filter(entry -> entry.isCalled() && !lineup.members().contains(entry.id()));
     }
 
+    /** One whose host is strained is called only for a vote that nobody else can have. */
     private Stream<Roster.Entry> clients() {
+        boolean lacksVoters = staying.size() + learners().count() + called().count() < VOTERS;
         return roster.present()
+                .filter(entry -> lacksVoters || !entry.isStrained())
                 .filter(entry -> entry.report().replica() == Report.Replica.NONE && !entry.isCalled())
                 .filter(entry -> entry.isFit(own.status().level()));
     }
@@ -216,6 +304,10 @@ final class Plan {
 
     private boolean isLeaving(MemberId member) {
         return reportOf(member).filter(Report::isLeaving).isPresent();
+    }
+
+    private boolean isStrained(MemberId member) {
+        return reportOf(member).filter(Report::isStrained).isPresent();
     }
 
     private String whyUseless(MemberId member) {

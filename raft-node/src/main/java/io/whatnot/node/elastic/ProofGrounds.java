@@ -61,7 +61,7 @@ final class ProofGrounds implements Grounds {
             return roll.withData()
                     .findAny()
                     .map(holder -> "the cluster's record is missing, but the instance " + holder.endpoint()
-                            + " has data of a cluster, whose voters may still run. " + Grounds.remedy(self))
+                            + " has data of a cluster, whose voters may still run" + Grounds.remedy(self))
                     .orElse("");
         }
         List<Run> living = voters().stream().filter(voter -> !hasEnded(voter)).toList();
@@ -74,8 +74,8 @@ final class ProofGrounds implements Grounds {
             return "the platform has returned an outdated record of the cluster; waiting for the current one";
         }
         if (roll.withData().anyMatch(report -> Generations.isNewer(Roll.generationOf(report), record.generation()))) {
-            return "the record names an older cluster than the one whose data the instances have. If this lasts, delete"
-                    + " the record. " + Grounds.remedy(self);
+            return "the record names an older cluster than the one whose data the instances have"
+                    + (Grounds.hasLasted(self) ? ". Delete the record" : "") + Grounds.remedy(self);
         }
         List<Run> missing =
                 living.stream().filter(voter -> roll.of(voter.id()).isEmpty()).toList();
@@ -84,7 +84,7 @@ final class ProofGrounds implements Grounds {
         }
         return "no majority of the voters answers, and it is not proven that these have ended: "
                 + missing.stream().map(voter -> describe(voter, roll)).collect(Collectors.joining("; "))
-                + ". The cluster goes on when they answer, or when the platform proves their end. "
+                + ". The cluster goes on when they answer, or when the platform proves their end"
                 + Grounds.remedy(self);
     }
 
@@ -100,7 +100,8 @@ final class ProofGrounds implements Grounds {
     private String describe(Run voter, Roll roll) {
         String endpoint = voter.id().endpoint();
         Platform.Fate fate = fates.get(voter.id());
+        String remedy = Grounds.hasLasted(self) ? others.remedyFor(voter) : "";
         return endpoint + " (" + Objects.toString(roll.absent().get(endpoint), "another instance answers there")
-                + (fate == null ? "" : "; " + fate.reason()) + ")";
+                + (fate == null ? "" : "; " + fate.reason()) + (remedy.isEmpty() ? "" : ". " + remedy) + ")";
     }
 }

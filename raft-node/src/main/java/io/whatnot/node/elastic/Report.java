@@ -1,5 +1,6 @@
 package io.whatnot.node.elastic;
 
+import io.whatnot.core.model.Secret;
 import io.whatnot.node.raft.elastic.Generation;
 import io.whatnot.node.raft.elastic.MemberId;
 import io.whatnot.node.raft.elastic.Seat;
@@ -13,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param isWilling whether it would start a replica
  * @param ballot the highest that it has agreed to
  * @param topRevision the next epoch must begin above this revision
+ * @param leaveTimes null unless it is leaving, and says for how long
+ * @param isStrained whether its host is short of memory or disk
+ * @param obstacle why it would not start a replica, unless it is leaving
+ * @param session of its process; null if it has none, or does not say
  */
 record Report(
         Run run,
@@ -25,7 +30,19 @@ record Report(
         boolean isLeaving,
         boolean isWilling,
         long ballot,
-        long topRevision) {
+        long topRevision,
+        @Nullable LeaveTimes leaveTimes,
+        boolean isStrained,
+        String obstacle,
+        @Nullable Secret session) {
+    /**
+     * The time that a leaving instance has from now on.
+     *
+     * @param patienceMillis in this time it keeps its vote until a successor has one
+     * @param leftMillis after this time it ends in any case
+     */
+    record LeaveTimes(long patienceMillis, long leftMillis) {}
+
     /** A replica never goes back to an earlier state in its generation. */
     enum Replica {
         NONE,

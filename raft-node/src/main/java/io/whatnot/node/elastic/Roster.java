@@ -4,6 +4,7 @@ import io.whatnot.node.raft.elastic.Generation;
 import io.whatnot.node.raft.elastic.MemberId;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ final class Roster {
     static final long SILENT_MILLIS = 3_000;
 
     /** A member that gets nowhere for this time counts as silent. */
-    private static final long STUCK_MILLIS = 60_000;
+    static final long STUCK_MILLIS = 60_000;
 
     /** A member is up to date if it has applied what the leader had applied this long ago. */
     private static final long LAG_MILLIS = 2_500;
@@ -25,7 +26,10 @@ final class Roster {
     /** The platform may list an instance for a while after it has left. */
     private static final long REMEMBER_MILLIS = 120_000;
 
-    private static final int INSTANCES_MAX = 4 * Others.LISTED_MAX;
+    /** For a leaving instance that does not name its times. */
+    private static final Report.LeaveTimes USUAL_LEAVE_TIMES = new Report.LeaveTimes(10_000, LeaveTime.USUAL_MILLIS);
+
+    static final int INSTANCES_MAX = 4 * Others.LISTED_MAX;
 
     private final Loop loop;
     private final Generation generation;
@@ -47,7 +51,8 @@ final class Roster {
         private long heardAt;
         private long followedAt = loop.now();
         private long progressAt = loop.now();
-        private long leavingSince;
+        private long patientUntil;
+        private long endsAt;
         /** What the leader had applied, and when; the member is to reach it next. */
         private long mark;
 
@@ -65,15 +70,20 @@ final class Roster {
             this.report = first;
             this.mark = leadersIndex;
             this.markedAt = loop.now();
-            this.leavingSince = loop.now();
+            leavesIn(USUAL_LEAVE_TIMES);
+        }
+
+        private void leavesIn(Report.LeaveTimes times) {
+            patientUntil = loop.now() + times.patienceMillis();
+            endsAt = loop.now() + times.leftMillis();
         }
 
         private void note(Report next, long leadersIndex) {
             long now = loop.now();
             boolean wasUpToDate = isUpToDate();
             long applied = next.status().appliedIndex();
-            if (!report.isLeaving()) {
-                leavingSince = now;
+            if (next.leaveTimes() != null || !report.isLeaving()) {
+                leavesIn(Objects.requireNonNullElse(next.leaveTimes(), USUAL_LEAVE_TIMES));
             }
             if (next.has(Report.Replica.RUNNING, generation)
                     && leader.equals(next.status().leader())) {
@@ -113,8 +123,23 @@ final class Roster {
             return isUpToDate() && loop.now() - upToDateSince >= millis;
         }
 
-        boolean isLeavingFor(long millis) {
-            return report.isLeaving() && loop.now() - leavingSince >= millis;
+        /** Whether it is leaving, and can't wait for a successor any longer. */
+        boolean mustGo() {
+            return report.isLeaving() && loop.now() - patientUntil >= 0;
+        }
+
+        /** How much longer it runs at most. */
+        long leftMillis() {
+            return report.isLeaving() ? endsAt - loop.now() : Long.MAX_VALUE;
+        }
+
+        boolean isStrained() {
+            return report.isStrained();
+        }
+
+        /** Whether it has a replica that works, and was not told to drop it. */
+        boolean keepsData() {
+            return report.replica() == Report.Replica.RUNNING && !isDismissed && loop.now() - progressAt < STUCK_MILLIS;
         }
 
         /** Whether it is to become a learner, or is becoming a member. */
@@ -150,7 +175,11 @@ final class Roster {
         }
 
         boolean isPresent() {
-            return loop.now() - heardAt < SILENT_MILLIS;
+            return wasHeardWithin(SILENT_MILLIS);
+        }
+
+        boolean wasHeardWithin(long millis) {
+            return loop.now() - heardAt < millis;
         }
     }
 
@@ -190,8 +219,12 @@ final class Roster {
         return Optional.ofNullable(entries.get(endpoint));
     }
 
+    Stream<Entry> all() {
+        return entries.values().stream();
+    }
+
     Stream<Entry> present() {
-        return entries.values().stream().filter(Entry::isPresent);
+        return all().filter(Entry::isPresent);
     }
 
     /** Whether a member has sealed, or another id answers at its endpoint. */

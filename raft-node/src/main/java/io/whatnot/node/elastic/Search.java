@@ -2,6 +2,7 @@ package io.whatnot.node.elastic;
 
 import io.whatnot.node.raft.elastic.Generation;
 import io.whatnot.node.raft.elastic.MemberId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -33,8 +34,8 @@ final class Search {
     /** Each instance knows the leader, so a few are enough, however long the list is. */
     private static final int SAMPLE = 8;
 
-    /** A shorter time without a leader is not worth a warning. */
-    private static final long QUIET_MILLIS = 4_000;
+    /** A shorter time without a leader is not worth a warning: on a busy machine, a first connection takes seconds. */
+    private static final long QUIET_MILLIS = 15_000;
 
     private final Loop loop;
     private final Self self;
@@ -107,7 +108,11 @@ final class Search {
     }
 
     private void report(String problem) {
-        if (loop.now() - begunAt < QUIET_MILLIS) {
+        // A founding by timing is part of a healthy start.
+        long foundingMillis = self.generation() == null
+                ? others.trustedAfter().map(Duration::toMillis).orElse(0L)
+                : 0;
+        if (loop.now() - begunAt < QUIET_MILLIS + foundingMillis) {
             trouble.mayBe(problem);
         } else {
             trouble.is(problem);

@@ -6,6 +6,7 @@ import io.whatnot.node.raft.elastic.Seat;
 import io.whatnot.node.raft.v1.ElasticMessages.InstanceRequest;
 import io.whatnot.node.raft.v1.ElasticMessages.Verdict;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,6 +27,7 @@ final class Seeker {
     private final Others others;
     private final Trouble trouble;
     private final Supplier<Search> searches;
+    private final Consumer<Others.Answer> onAnswer;
     private final Runnable afterStep;
 
     private Scheduler.Timer timer = () -> {};
@@ -37,12 +39,20 @@ final class Seeker {
     private @Nullable Long doubtedSince;
     private boolean isStopped;
 
-    Seeker(Loop loop, Self self, Others others, Trouble trouble, Supplier<Search> searches, Runnable afterStep) {
+    Seeker(
+            Loop loop,
+            Self self,
+            Others others,
+            Trouble trouble,
+            Supplier<Search> searches,
+            Consumer<Others.Answer> onAnswer,
+            Runnable afterStep) {
         this.loop = loop;
         this.self = self;
         this.others = others;
         this.trouble = trouble;
         this.searches = searches;
+        this.onAnswer = onAnswer;
         this.afterStep = afterStep;
     }
 
@@ -66,7 +76,7 @@ final class Seeker {
 
     private void step() {
         step++;
-        stepAfter(2 * PAUSE_MILLIS); // unless something comes sooner, also if this step throws
+        stepAfter(Others.CHECK_IN_MILLIS + PAUSE_MILLIS); // unless something comes sooner, also if this step throws
         String problem = self.tryToOpen();
         if (!problem.isEmpty()) {
             trouble.is(problem);
@@ -135,6 +145,7 @@ final class Seeker {
     private void obey(Others.Answer answer) {
         self.inTouchWith(answer.report());
         found();
+        onAnswer.accept(answer);
         stepAfter(Math.max(AGAIN_MILLIS_MIN, Math.min(answer.againMillis(), PAUSE_MILLIS)));
         if (answer.verdict() != Verdict.VERDICT_DROP) {
             doubtedSince = null;

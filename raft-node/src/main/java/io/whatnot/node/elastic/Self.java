@@ -1,10 +1,12 @@
 package io.whatnot.node.elastic;
 
+import io.whatnot.core.model.Secret;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.node.raft.elastic.Generation;
 import io.whatnot.node.raft.elastic.Host;
 import io.whatnot.node.raft.elastic.Lineup;
 import io.whatnot.node.raft.elastic.MemberId;
+import io.whatnot.node.raft.elastic.Room;
 import io.whatnot.node.raft.elastic.Seat;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -52,9 +54,20 @@ final class Self {
     private List<MemberId> members = List.of();
 
     private long topRevision;
-    private boolean isLeaving;
+    private @Nullable LeaveTime leaving;
     private boolean isClosing;
     private long failedAt;
+    private String failure = "";
+    private String whyNoSeat = "";
+    private String whyAnonymous = "";
+    private Room room = Room.AMPLE;
+    private long droppedBytes;
+    private @Nullable Secret session;
+
+    /** As the last leader has reported it. */
+    private Seat.Status leaders = Seat.Status.EMPTY;
+
+    private long ledAt;
 
     /** By cluster id: this instance never begins the generation with this number, or an earlier one. */
     private final Map<Long, Long> ended = new LinkedHashMap<>();
@@ -80,6 +93,7 @@ final class Self {
         this.id = newId(endpoint);
         this.failedAt = loop.longAgo();
         this.promisedAt = loop.longAgo();
+        this.ledAt = loop.now();
     }
 
     private MemberId newId(String endpoint) {
@@ -126,7 +140,7 @@ final class Self {
     }
 
     boolean isLeaving() {
-        return isLeaving;
+        return leaving != null;
     }
 
     boolean hasSeat() {
@@ -141,9 +155,39 @@ final class Self {
         return replica == Report.Replica.NONE ? Seat.Status.EMPTY : seat().status();
     }
 
-    /** Whether it would start a replica. Nobody could prove the end of a voter without an identity. */
+    Room room() {
+        return room;
+    }
+
+    /** Whether it would start a replica. */
     boolean isWilling() {
-        return seat != null && identity != null && !isLeaving && loop.now() - failedAt >= REST_MILLIS;
+        return seat != null && !isLeaving() && obstacle().isEmpty();
+    }
+
+    /** Why its node does not work now; empty if it does. */
+    String failure() {
+        return seat == null ? whyNoSeat : loop.now() - failedAt < REST_MILLIS ? failure : "";
+    }
+
+    /** Why it can't take the data; empty if it can. Nobody could prove the end of a voter without an identity. */
+    String obstacle() {
+        if (!failure().isEmpty()) {
+            return failure();
+        }
+        if (identity == null) {
+            return "its platform has not described it yet" + (whyAnonymous.isEmpty() ? "" : ": " + whyAnonymous);
+        }
+        if (contact == null || replica != Report.Replica.NONE) {
+            return ""; // without a leader, it may have to begin with an empty state
+        }
+        return leaders.level() > levelMax
+                ? "the cluster is at feature level " + leaders.level() + ", but its version of Whatnot supports only "
+                        + levelMax + ". Run a newer version"
+                : room.lacksFor(leaders.stateBytes(), droppedBytes);
+    }
+
+    long millisWithoutLeader() {
+        return loop.now() - ledAt;
     }
 
     /** Whether it has sealed for a takeover within this time, and has had no leader since. */
@@ -162,10 +206,14 @@ final class Self {
                 status,
                 leader,
                 levelMax,
-                isLeaving,
+                isLeaving(),
                 isWilling(),
                 ballot,
-                topRevision);
+                topRevision,
+                leaving == null ? null : leaving.from(loop.now()),
+                !room.shortage().isEmpty(),
+                obstacle(),
+                session);
     }
 
     // ---- what it learns
@@ -174,12 +222,24 @@ final class Self {
         identity = known;
     }
 
+    void notIdentified(String why) {
+        whyAnonymous = why;
+    }
+
+    void has(Room measured) {
+        room = measured;
+    }
+
+    void sessionIs(Secret ofClient) {
+        session = ofClient;
+    }
+
     void keepRevision(long revision) {
         topRevision = Math.max(topRevision, revision);
     }
 
-    void leave() {
-        isLeaving = true;
+    void leave(LeaveTime time) {
+        leaving = time;
     }
 
     /** From now on it opens no further seat. */
@@ -199,6 +259,8 @@ final class Self {
         }
         generation = its;
         contact = leader.id();
+        leaders = leader.status();
+        ledAt = loop.now();
         members = leader.status().lineup().members().stream().sorted().toList();
         promisedAt = loop.longAgo();
         keepRevision(Math.max(its.firstRevision(), leader.topRevision()));
@@ -207,6 +269,7 @@ final class Self {
 
     /** This instance leads, and these are its members. */
     void leads(Lineup lineup) {
+        ledAt = loop.now();
         contact = null;
         members = lineup.members().stream().sorted().toList();
     }
@@ -227,7 +290,7 @@ final class Self {
     // ---- its replica
 
     void follow() {
-        LOG.info("Joining the cluster as {}.", id);
+        LOG.debug("joining the cluster as {}", id);
         replica = Report.Replica.RUNNING;
         seat().follow(Objects.requireNonNull(generation));
     }
@@ -299,7 +362,7 @@ final class Self {
 
     /** Forgets term, vote and data, and so needs a new id. */
     void drop(String why) {
-        if (replica != Report.Replica.NONE && !isLeaving) {
+        if (replica != Report.Replica.NONE && !isLeaving()) {
             LOG.info("This instance drops its copy of the data, and goes on as a client: {}.", why);
         }
         closeSeat();
@@ -314,6 +377,7 @@ final class Self {
                 why,
                 REST_MILLIS / 1_000);
         failedAt = loop.now();
+        failure = "its node has stopped: " + why;
         drop("its node has stopped");
     }
 
@@ -331,12 +395,14 @@ final class Self {
             }
             return "";
         } catch (IOException e) {
-            return Loop.reason(e);
+            whyNoSeat = Loop.reason(e);
+            return whyNoSeat;
         }
     }
 
     void closeSeat() {
         Seat old = seat;
+        droppedBytes = Math.max(droppedBytes, status().stateBytes());
         seat = null;
         replica = Report.Replica.NONE;
         if (old != null) {

@@ -1,5 +1,6 @@
 package io.whatnot.node.elastic;
 
+import io.whatnot.core.model.Secret;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.node.raft.elastic.Generation;
 import io.whatnot.node.raft.elastic.Lineup;
@@ -8,6 +9,7 @@ import io.whatnot.node.raft.elastic.Seat;
 import io.whatnot.node.raft.v1.ElasticMessages.InstanceResponse;
 import io.whatnot.node.raft.v1.ElasticMessages.Verdict;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +26,11 @@ final class Steward {
     private static final long QUICK_CHECK_IN_MILLIS = 100;
     private static final long TICK_MILLIS = 500;
     private static final long RETRY_MILLIS = 200;
+    private static final int SHOWN_MAX = 5;
     private static final long RIVAL_MILLIS = 10_000;
+
+    /** A process that has just started may be silent for some seconds on a busy machine. */
+    private static final long WORRYING_MILLIS = 10_000;
 
     /** A tick that is this late shows that the process or its loop stood still. */
     private static final long LATE_MILLIS = 1_000;
@@ -37,25 +43,39 @@ final class Steward {
     private final long term;
     private final Roster roster;
     private final Register register;
+    private final Deaths deaths;
     private final Runnable changed;
     private final Set<MemberId> ended = new HashSet<>();
     private final Set<MemberId> silent = new HashSet<>();
     private final Set<MemberId> inquiring = new HashSet<>();
 
     private Plan.@Nullable Step underWay;
+
+    /** The platform's list, while voters wait for newcomers; null until it has come. */
+    private @Nullable Set<String> listed;
+
+    private boolean isListing;
     private long notBefore;
     private long tickedAt;
     private long lookedAt;
     private boolean isClosed;
 
     /** @param changed runs when the members have changed */
-    Steward(Loop loop, Self self, Others others, @Nullable Records records, long term, Runnable changed) {
+    Steward(
+            Loop loop,
+            Self self,
+            Others others,
+            @Nullable Records records,
+            Deaths deaths,
+            long term,
+            Runnable changed) {
         this.loop = loop;
         this.self = self;
         this.others = others;
         this.id = self.id();
         this.generation = Objects.requireNonNull(self.generation());
         this.term = term;
+        this.deaths = deaths;
         this.changed = changed;
         this.roster = new Roster(loop, generation, id);
         this.register = records == null
@@ -95,6 +115,7 @@ final class Steward {
         roster.forgetOld();
         if (isInOffice()) {
             inquire(self.status().lineup().members());
+            deaths.inquire();
             if (loop.now() - lookedAt >= RIVAL_MILLIS) {
                 lookedAt = loop.now();
                 register.lookForRival();
@@ -107,7 +128,7 @@ final class Steward {
         ended.retainAll(members);
         silent.removeIf(member -> !members.contains(member) || !roster.isSilent(member));
         for (MemberId member : members) {
-            if (roster.isSilent(member) && silent.add(member)) {
+            if (roster.isSilentFor(WORRYING_MILLIS, member) && !roster.isGone(member) && silent.add(member)) {
                 LOG.warn("The member {} does not follow this leader.", member);
             }
             if (roster.isSilent(member) && !ended.contains(member) && inquiring.add(member)) {
@@ -149,6 +170,7 @@ final class Steward {
         if (entry == null) {
             return;
         }
+        deaths.heard(report);
         Plan plan = new Plan(own, roster, ended);
         Lineup lineup = own.status().lineup();
         Verdict verdict = Verdict.VERDICT_STAY;
@@ -158,15 +180,20 @@ final class Steward {
             }
             verdict = entry.isCalled() ? Verdict.VERDICT_JOIN : verdict;
         } else if (isSettled(own) && !lineup.members().contains(report.id()) && !entry.isCalled()) {
-            entry.dismiss();
-            verdict = Verdict.VERDICT_DROP;
+            if (plan.isInFlux() && entry.keepsData() && entry.isFit(own.status().level())) {
+                entry.call(); // it was removed because it was slow, and there is no time to copy all data again
+            } else {
+                entry.dismiss();
+                verdict = Verdict.VERDICT_DROP;
+            }
         }
         boolean isConcerned = report.replica() != Report.Replica.NONE
                 && (report.isLeaving()
                         || own.isLeaving()
                         || !entry.isUpToDate()
                         || (!lineup.voters().contains(report.id()) && plan.isInFlux()));
-        response.setVerdict(verdict).setAgainMillis((int) (isConcerned ? QUICK_CHECK_IN_MILLIS : CHECK_IN_MILLIS));
+        response.setVerdict(verdict).setCopies(plan.copies()).setAgainMillis((int)
+                (isConcerned ? QUICK_CHECK_IN_MILLIS : CHECK_IN_MILLIS));
         if (report.replica() != Report.Replica.NONE) {
             loop.execute(this::act);
         }
@@ -186,14 +213,56 @@ final class Steward {
                 && !new Plan(own, roster, ended).hasSuccessorInSight();
     }
 
-    /** Whether the instance at a listed endpoint may be starting, as it has not said that it can't take the data. */
-    boolean mayBeStarting(String endpoint) {
-        return !endpoint.equals(id.endpoint())
-                && roster.at(endpoint)
-                        .map(Roster.Entry::report)
-                        .filter(report -> report.isLeaving()
-                                || report.levelMax() < self.status().level())
-                        .isEmpty();
+    /** See {@link Plan#isNewcomer}. */
+    boolean isNewcomer(String endpoint) {
+        return plan().isNewcomer(endpoint);
+    }
+
+    /** Whether another instance still has a session, or waits to hear that it may drop its data. */
+    boolean isNeeded() {
+        return roster.present().anyMatch(entry -> {
+            Secret session = entry.report().session();
+            return entry.keepsData() || (session != null && self.seat().hasSession(session));
+        });
+    }
+
+    /** What keeps each instance that stays from taking over, for the log. */
+    List<String> hindrances() {
+        Seat.Status own = self.status();
+        Stream<String> known = roster.all()
+                .filter(entry -> entry.wasHeardWithin(WORRYING_MILLIS))
+                .map(Roster.Entry::report)
+                .filter(report -> !report.isLeaving())
+                .map(report -> report.endpoint() + " " + hindrance(report, own));
+        Stream<String> unknown = Stream.ofNullable(listed)
+                .flatMap(Set::stream)
+                .filter(endpoint -> !endpoint.equals(id.endpoint())
+                        && roster.at(endpoint)
+                                .filter(entry -> entry.report().isLeaving() || entry.wasHeardWithin(WORRYING_MILLIS))
+                                .isEmpty())
+                .map(endpoint -> endpoint + " is listed, but does not answer: it is still starting, or it crashes");
+        return Stream.concat(known.sorted(), unknown).limit(SHOWN_MAX).toList();
+    }
+
+    private static String hindrance(Report other, Seat.Status own) {
+        if (other.levelMax() < own.level()) {
+            return "is too old for feature level " + own.level();
+        }
+        if (!other.obstacle().isEmpty()) {
+            return "can't take the data: " + other.obstacle();
+        }
+        long applied = other.status().appliedIndex();
+        return applied >= own.appliedIndex()
+                ? "has all data"
+                : "has only " + applied + " of " + own.appliedIndex() + " entries";
+    }
+
+    int copies() {
+        return plan().copies();
+    }
+
+    private Plan plan() {
+        return new Plan(self.report(), roster, ended);
     }
 
     // ---- changes
@@ -207,26 +276,50 @@ final class Steward {
             return;
         }
         Report own = self.report();
+        Plan plan = new Plan(own, roster, ended);
+        self.seat().pauseWrites(plan.pausesWrites());
         if (!isSettled(own)) {
             return;
         }
-        Plan plan = new Plan(own, roster, ended);
         register.list(Stream.concat(own.status().lineup().voters().stream(), plan.nominees().stream())
                 .sorted()
                 .map(this::runOf)
                 .toList());
         if (loop.now() - notBefore >= 0) {
-            plan.next(register::lists).ifPresent(this::begin);
+            plan.next(register::lists, listsNewcomer(plan)).ifPresent(this::begin);
         }
+    }
+
+    /** Reads the list only while it matters. Until it has come, there may be one. */
+    private boolean listsNewcomer(Plan plan) {
+        if (!plan.needsNewcomer()) {
+            listed = null;
+            return false;
+        }
+        if (!isListing) {
+            isListing = true;
+            others.list().exceptionally(failure -> Set.of()).thenAccept(endpoints -> {
+                listed = endpoints;
+                loop.after(TICK_MILLIS, () -> isListing = false);
+                act();
+            });
+        }
+        return listed == null || listed.stream().anyMatch(plan::isNewcomer);
     }
 
     private void begin(Plan.Step step) {
         underWay = step;
         CompletableFuture.completedFuture(step).thenCompose(this::execute).whenComplete((done, failure) -> {
             underWay = null;
-            if (failure == null) {
+            if (failure == null && step.kind() == Plan.Kind.ADD_LEARNER) {
+                LOG.debug("{} {}", step.member(), done);
+            } else if (failure == null) {
                 LOG.info("{} {}: {}.", step.member(), done, step.reason());
             } else {
+                if (step.kind() == Plan.Kind.PROMOTE
+                        && !self.status().lineup().members().contains(step.member())) {
+                    roster.of(step.member()).ifPresent(Roster.Entry::call); // it keeps its data, and learns on
+                }
                 LOG.debug("{} has failed: {}", step, Loop.reason(failure));
                 notBefore = loop.now() + RETRY_MILLIS;
             }

@@ -71,7 +71,7 @@ final class Succession {
             if (roll.topRevision() > next.firstRevision()) {
                 throw overtaken();
             }
-            return tell(heir(roll, ending), next, ballot, outcome(ending, next) + warningOfClock(next));
+            return tell(heir(roll, ending), ending, next, ballot, outcome(ending, next) + warningOfClock(next));
         });
     }
 
@@ -122,7 +122,7 @@ final class Succession {
             if (!isWritten) {
                 throw overtaken();
             }
-            return tell(heir, next, 0, outcome(ending, next));
+            return tell(heir, ending, next, 0, outcome(ending, next));
         });
     }
 
@@ -147,7 +147,8 @@ final class Succession {
                                 "no instance that answers can begin a cluster now; they are stopping, or have not started yet"));
     }
 
-    private CompletableFuture<String> tell(Report heir, Generation next, long ballot, String outcome) {
+    private CompletableFuture<String> tell(
+            Report heir, @Nullable Generation ending, Generation next, long ballot, String outcome) {
         LeadRequest lead = LeadRequest.newBuilder()
                 .setHeir(Messages.of(heir.id()))
                 .setGeneration(Messages.of(next))
@@ -165,7 +166,7 @@ final class Succession {
             }
             String text = outcome + " Its first voter is " + heir.endpoint()
                     + (heir.status().lastIndex() == 0 ? ", with an empty state." : ", which has the newest data.");
-            if (heir.status().lastIndex() == 0 && next.recoveryMillis() == 0) {
+            if (heir.status().lastIndex() == 0 && (ending == null || next.recoveryMillis() == 0)) {
                 LOG.info(text);
             } else {
                 LOG.warn(text);

@@ -1,6 +1,7 @@
 package io.whatnot.node.elastic;
 
 import io.whatnot.core.model.ReadableDuration;
+import io.whatnot.core.wire.StreamFailure.Reason;
 import io.whatnot.node.raft.elastic.Generation;
 import io.whatnot.node.raft.elastic.Lineup;
 import io.whatnot.node.raft.elastic.MemberId;
@@ -31,6 +32,7 @@ final class TimeGrounds implements Grounds {
     private final Self self;
     private final @Nullable Duration trustedAfter;
     private final Map<String, Long> lastListed = new TreeMap<>();
+    private final Map<String, Long> refusingSince = new TreeMap<>();
     private Set<String> listed = Set.of();
     private long since;
     private long listedAt;
@@ -46,6 +48,7 @@ final class TimeGrounds implements Grounds {
         long now = loop.now();
         if (now - listedAt > GAP_MILLIS) {
             since = now;
+            refusingSince.clear();
         }
         listedAt = now;
         listed = endpoints;
@@ -68,27 +71,50 @@ final class TimeGrounds implements Grounds {
                 ? "this instance has found no cluster at " + self.service()
                 : "no majority of the voters answers" + missing(roll, roll.lineup(generation));
         if (trustedAfter == null) {
-            return situation + unreachable(roll) + ". This platform can't prove that no other instance runs. "
-                    + Grounds.remedy(self) + ", or let the instances decide with trustAfter(...)";
+            // A first founding always needs the operator, so there is nothing to wait for.
+            return situation + unreachable(roll) + ". This platform can't prove that no other instance runs"
+                    + (generation == null || Grounds.hasLasted(self)
+                            ? ". " + Grounds.founding(self) + ", or let the instances decide with trustAfter(...)"
+                            : "");
         }
         String own = self.id().endpoint();
         if (!listed.contains(own)) {
             return situation + ", and this instance, " + own + ", is not among " + listed + ". The list must have all"
                     + " instances, also those that are not ready; if the address is wrong, set WHATNOT_ADDRESS";
         }
+        Set<String> vacant = generation == null ? vacant(roll, trustedAfter) : Set.of();
         String silent = lastListed.keySet().stream()
-                .filter(roll.absent()::containsKey)
+                .filter(endpoint -> roll.absent().containsKey(endpoint) && !vacant.contains(endpoint))
                 .map(endpoint -> endpoint + " (" + roll.absent().get(endpoint) + ")")
                 .collect(Collectors.joining("; "));
         String time = ReadableDuration.of(trustedAfter);
         if (!silent.isEmpty()) {
             return situation + ", and these listed addresses do not agree to go on: " + silent + ". Each must answer,"
-                    + " or be missing from the list for " + time + ". " + Grounds.remedy(self);
+                    + " or be missing from the list for " + time + Grounds.remedy(self);
         }
         long waitMillis = trustedAfter.toMillis() + (own.equals(Collections.min(listed)) ? 0 : HEAD_START_MILLIS);
         return listedAt - since >= waitMillis && loop.now() - listedAt <= GAP_MILLIS
                 ? ""
                 : situation + ". The instances go on by themselves when they have watched the list for " + time;
+    }
+
+    /**
+     * The listed addresses at which nothing has listened for the trusted time, such as that of a container that keeps
+     * crashing. A firewall can refuse connections too, so they must be a minority, and count only for a founding.
+     */
+    private Set<String> vacant(Roll roll, Duration time) {
+        roll.absent().forEach((endpoint, why) -> {
+            if (why.reason() == Reason.NOBODY_LISTENS) {
+                refusingSince.putIfAbsent(endpoint, loop.now());
+            } else {
+                refusingSince.remove(endpoint);
+            }
+        });
+        refusingSince.keySet().retainAll(lastListed.keySet());
+        Set<String> vacant = roll.absent().keySet().stream()
+                .filter(endpoint -> loop.now() - refusingSince.getOrDefault(endpoint, loop.now()) >= time.toMillis())
+                .collect(Collectors.toSet());
+        return 2 * vacant.size() < lastListed.size() ? vacant : Set.of();
     }
 
     /** An instance with another secret runs, and may have a cluster. The operator must know that before founding one. */

@@ -103,6 +103,10 @@ final class Metrics implements AutoCloseable {
                     "whatnot_etcd_buffered_bytes",
                     "etcd_buffered_bytes",
                     "Memory for the open calls and unread replies of etcd's clients"),
+            counted(
+                    "whatnot_copies",
+                    "copies",
+                    "Instances that have the current data of an elastic cluster; 0 on other nodes"),
             counted("whatnot_log_bytes", "log_bytes", "Size of the Raft log in bytes, approximately"),
             counted("whatnot_log_entries", "log_entries", "Entries in the Raft log"));
 

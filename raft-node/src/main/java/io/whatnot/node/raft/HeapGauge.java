@@ -1,5 +1,6 @@
 package io.whatnot.node.raft;
 
+import io.whatnot.core.engine.HeapBudget;
 import io.whatnot.core.engine.ReplicatedLog;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -11,8 +12,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Measures the maximum size and the usage of this process's heap. */
-final class HeapGauge {
+/**
+ * Measures the maximum size and the usage of this process's heap. In an application, the heap is not the node's: there
+ * the usage counts only if the state is a real part of it, and the gauge never asks for a collection.
+ */
+public final class HeapGauge {
     private static final List<MemoryPoolMXBean> POOLS = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isCollectionUsageThresholdSupported())
             .toList();
@@ -29,7 +33,10 @@ final class HeapGauge {
 
     private record Reading(ReplicatedLog.Memory memory, long nanos) {}
 
+    private static volatile boolean isServer;
+
     private final long logBytes;
+    private final LongSupplier stateBytes;
     private final Executor collector;
     private final LongSupplier nanoTime;
     private volatile @Nullable Reading latest;
@@ -39,9 +46,10 @@ final class HeapGauge {
     private long pauseNanos = PAUSE_NANOS_MIN;
 
     /** @param logBytes the maximum heap size of the log; 0 if the log is on disk */
-    HeapGauge(long logBytes) {
+    HeapGauge(long logBytes, LongSupplier stateBytes) {
         this(
                 logBytes,
+                stateBytes,
                 task -> {
                     Thread thread = new Thread(task, "whatnot-collection");
                     thread.setDaemon(true);
@@ -51,11 +59,17 @@ final class HeapGauge {
     }
 
     /** @param collector runs the requested garbage collections, which may be slow */
-    HeapGauge(long logBytes, Executor collector, LongSupplier nanoTime) {
+    HeapGauge(long logBytes, LongSupplier stateBytes, Executor collector, LongSupplier nanoTime) {
+        this.stateBytes = stateBytes;
         this.logBytes = logBytes;
         this.collector = collector;
         this.nanoTime = nanoTime;
         this.nextNanos = nanoTime.getAsLong();
+    }
+
+    /** Declares that this process runs nothing but a node. */
+    public static void ownWholeHeap() {
+        isServer = true;
     }
 
     /** The heap as it was at most 20 ms ago. */
@@ -70,8 +84,9 @@ final class HeapGauge {
     }
 
     private ReplicatedLog.Memory measure() {
-        int percent = usedPercent();
-        if (isCollectionDue(percent)) {
+        boolean counts = isServer || stateBytes.getAsLong() >= HeapBudget.own().leastStateBytes();
+        int percent = counts ? usedPercent() : 0;
+        if (isServer && isCollectionDue(percent)) {
             collector.execute(System::gc);
         }
         return new ReplicatedLog.Memory(Runtime.getRuntime().maxMemory(), logBytes, percent);
@@ -105,7 +120,7 @@ final class HeapGauge {
      * The heap usage after the latest collection, in percent. Memory freed since then, for example concurrently by G1,
      * counts as free.
      */
-    private static int usedPercent() {
+    public static int usedPercent() {
         long afterCollection = 0;
         for (MemoryPoolMXBean pool : POOLS) {
             MemoryUsage usage = pool.getCollectionUsage();

@@ -87,7 +87,7 @@ public final class Replica implements AutoCloseable {
         this.notices = new CommitNotices(port.scheduler());
         this.heap = new HeapGauge(
                 // The log is cut at each snapshot, so it reaches its bound only if snapshots take very long.
-                store.isOnDisk() ? 0 : Math.min(options.logBytesMax(), 3 * options.snapshotBytes()));
+                store.isOnDisk() ? 0 : Math.min(options.logBytesMax(), 3 * options.snapshotBytes()), this::stateBytes);
         this.leaderChanges = new LeaderChanges(options.electionTimeoutMillis());
         this.digests = new ReplicaDigests(
                 rules.self(),
@@ -127,6 +127,11 @@ public final class Replica implements AutoCloseable {
                 .filter(member -> !member.equals(rules.self()))
                 .map(PeerIds::of)
                 .toList();
+    }
+
+    private long stateBytes() {
+        State state = state();
+        return state == null ? 0 : state.bytes();
     }
 
     private long coveredRevision() {

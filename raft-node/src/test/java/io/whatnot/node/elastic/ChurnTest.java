@@ -3,6 +3,7 @@ package io.whatnot.node.elastic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.testing.TestSize;
+import io.whatnot.node.raft.elastic.Room;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -11,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Random scaling, crashes, pauses, partitions and failures of the platform. The {@link World} checks that one generation
- * commits at a time, and that each loss begins an epoch. Afterwards the cluster must be whole again.
+ * Random scaling, crashes, pauses, partitions, slow and strained hosts, and failures of the platform. The {@link World} checks that one generation
+ * commits at a time, that each loss begins an epoch, and that no living process loses its session. Afterwards the cluster must be whole again.
  */
 class ChurnTest {
     private static final int FAULTS = 25;
@@ -36,7 +37,11 @@ class ChurnTest {
             disturb(world, world.random);
             world.pass(world.random.nextInt(world.random.nextBoolean() ? 1_000 : 12_000));
         }
-        world.running().forEach(it -> it.side = 0);
+        world.running().forEach(it -> {
+            it.side = 0;
+            it.room = Room.AMPLE;
+            it.entriesPerRound = Integer.MAX_VALUE;
+        });
         world.isPlatformUp = true;
         world.proves = true;
         world.store.isFlaky = false;
@@ -50,7 +55,7 @@ class ChurnTest {
         List<SimulatedInstance> some = new ArrayList<>(world.running().toList());
         Collections.shuffle(some, random);
         some = some.subList(0, Math.min(some.size(), 1 + random.nextInt(random.nextBoolean() ? 1 : 5)));
-        switch (random.nextInt(12)) {
+        switch (random.nextInt(15)) {
             case 0, 1, 2 ->
                 world.start(world.running().count() < 8 ? 1 + random.nextInt(3) : 0)
                         .forEach(it -> it.side = random.nextInt(8) == 0 ? 1 : 0);
@@ -61,6 +66,9 @@ class ChurnTest {
             case 7 -> some.forEach(it -> it.side = 1);
             case 8, 9 -> world.running().forEach(it -> it.side = 0);
             case 10 -> world.delayMillisMax = random.nextInt(3) == 0 ? 700 : 5;
+            case 11 -> some.forEach(it -> it.entriesPerRound = random.nextBoolean() ? 3 : Integer.MAX_VALUE);
+            case 12 -> some.forEach(it -> it.room = random.nextBoolean() ? GuestTest.STRAINED : Room.AMPLE);
+            case 13 -> some.forEach(SimulatedInstance::openSession);
             default -> {
                 world.isPlatformUp = random.nextInt(4) != 0;
                 world.proves = random.nextInt(4) != 0;

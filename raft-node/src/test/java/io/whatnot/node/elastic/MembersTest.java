@@ -12,22 +12,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Instances come and go while a majority of the voters lives. */
 class MembersTest {
-    private static World with(World.Kind kind, int instances) {
-        World world = new World(kind, 1);
-        SimulatedInstance first = world.start();
-        if (kind == World.Kind.LIST) {
-            world.pass(1_000);
-            first.seat.owner.found();
-        }
-        world.start(instances - 1);
-        world.settle();
-        return world;
-    }
-
     @ParameterizedTest
     @EnumSource
     void allAreReplacedOneByOneAndThenAtOnceWithoutLossOrStall(World.Kind kind) {
-        World world = with(kind, 3);
+        World world = World.with(kind, 3);
         for (int i = 0; i < 4; i++) {
             SimulatedInstance oldest = world.running().findFirst().orElseThrow();
             world.start();
@@ -46,7 +34,7 @@ class MembersTest {
 
     @Test
     void ofTwentyFiveVoteAndTwoLearnAndTheLastOneKeepsTheData() {
-        World world = with(World.Kind.RECORD, 20);
+        World world = World.with(World.Kind.RECORD, 20);
         assertThat(world.lineup().voters()).hasSize(5);
         assertThat(world.lineup().learners()).hasSize(2);
         SimulatedInstance client = world.running()
@@ -66,7 +54,7 @@ class MembersTest {
     @ParameterizedTest
     @EnumSource
     void crashedVotersAreReplacedInSeconds(World.Kind kind) {
-        World world = with(kind, 7);
+        World world = World.with(kind, 7);
         world.leader().orElseThrow().kill();
         world.running()
                 .filter(it -> it.seat.status().lineup().voters().contains(it.seat.id))
@@ -80,7 +68,7 @@ class MembersTest {
 
     @Test
     void theLastVoterWaitsForAnInstanceThatIsStarting() {
-        World world = with(World.Kind.RECORD, 1);
+        World world = World.with(World.Kind.RECORD, 1);
         SimulatedInstance old = world.voters().get(0);
         world.start().pause(8_000);
         old.stop();
@@ -93,7 +81,7 @@ class MembersTest {
 
     @Test
     void theLastVoterWaitsForASuccessorThatItsCachedListLacks() {
-        World world = with(World.Kind.LIST, 1);
+        World world = World.with(World.Kind.LIST, 1);
         SimulatedInstance old = world.voters().get(0);
         world.cachedList = List.of(old.endpoint);
         world.start().pause(8_000);
@@ -105,7 +93,7 @@ class MembersTest {
 
     @Test
     void allStopAtOnceWithoutWaitingForEachOther() {
-        World world = with(World.Kind.RECORD, 6);
+        World world = World.with(World.Kind.RECORD, 6);
         world.running().forEach(SimulatedInstance::stop);
 
         assertThat(world.passUntil(() -> world.running().count() == 0)).isLessThan(5_000);
@@ -114,7 +102,7 @@ class MembersTest {
 
     @Test
     void aVoterThatCanNotLeaveEndsAfterTwentySeconds() {
-        World world = with(World.Kind.LIST, 3);
+        World world = World.with(World.Kind.LIST, 3);
         SimulatedInstance lonely = world.voters().get(0);
         lonely.side = 1;
         lonely.stop();
@@ -124,7 +112,7 @@ class MembersTest {
 
     @Test
     void aVoterThatWasPausedForAMinuteComesBackWithANewId() {
-        World world = with(World.Kind.RECORD, 4);
+        World world = World.with(World.Kind.RECORD, 4);
         SimulatedInstance paused = world.leader().orElseThrow();
         MemberId before = paused.seat.id;
         paused.pause(60_000);
@@ -138,7 +126,7 @@ class MembersTest {
 
     @Test
     void oneOfThreeKeepsItsPlaceWhileItMayComeBack() {
-        World world = with(World.Kind.RECORD, 3);
+        World world = World.with(World.Kind.RECORD, 3);
         Lineup before = world.lineup();
         world.voters().get(2).pause(20_000);
         world.pass(30_000);
@@ -149,7 +137,7 @@ class MembersTest {
     @ParameterizedTest
     @EnumSource(names = {"RECORD", "TRUSTED_LIST"})
     void oneOfThreeIsRemovedWhenItsEndIsProven(World.Kind kind) {
-        World world = with(kind, 3);
+        World world = World.with(kind, 3);
         world.voters().get(2).kill();
         world.pass(10_000);
 
@@ -158,7 +146,7 @@ class MembersTest {
 
     @Test
     void aSlowLearnerKeepsItsDataWhileNobodyWaitsForItsPlace() {
-        World world = with(World.Kind.RECORD, 1);
+        World world = World.with(World.Kind.RECORD, 1);
         SimulatedInstance slow = world.start();
         world.passUntil(() -> !world.lineup().learners().isEmpty());
         MemberId id = slow.seat.id;
@@ -170,7 +158,7 @@ class MembersTest {
 
     @Test
     void anInstanceThatIsSlowToStartItsReplicaIsStillAdded() {
-        World world = with(World.Kind.RECORD, 1);
+        World world = World.with(World.Kind.RECORD, 1);
         SimulatedInstance slow = world.start();
         MemberId id = slow.seat.id;
         slow.seat.startMillis = 12_000;
@@ -182,7 +170,7 @@ class MembersTest {
     @Test
     void aLearnerThatComesBackWhileItIsReplacedIsOneTooMany() {
         for (long pauseMillis = 3_000; pauseMillis <= 5_000; pauseMillis += 250) {
-            World world = with(World.Kind.RECORD, 8);
+            World world = World.with(World.Kind.RECORD, 8);
             MemberId learner = Collections.min(world.lineup().learners());
             world.running()
                     .filter(it -> !world.lineup().members().contains(it.seat.id))
@@ -196,7 +184,7 @@ class MembersTest {
 
     @Test
     void whileThePlatformIsDownTheClusterElectsAndRemovesButPromotesNobody() {
-        World world = with(World.Kind.RECORD, 7);
+        World world = World.with(World.Kind.RECORD, 7);
         world.isPlatformUp = false;
         world.leader().orElseThrow().kill();
         world.pass(20_000);
@@ -210,7 +198,7 @@ class MembersTest {
 
     @Test
     void anInstanceThatIsTooOldStaysAClient() {
-        World world = with(World.Kind.RECORD, 2);
+        World world = World.with(World.Kind.RECORD, 2);
         SimulatedInstance old = world.start("the shop", 11);
         world.pass(15_000);
 
@@ -232,7 +220,7 @@ class MembersTest {
 
     @Test
     void anInstanceWhoseNodeFailsRestsAndJoinsAgain() {
-        World world = with(World.Kind.RECORD, 3);
+        World world = World.with(World.Kind.RECORD, 3);
         world.leader().orElseThrow().seat.owner.failed("its snapshot is damaged");
         world.pass(8_000);
         assertThat(world.lineup().members()).hasSize(2);

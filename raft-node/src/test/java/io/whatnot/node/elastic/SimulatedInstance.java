@@ -1,5 +1,7 @@
 package io.whatnot.node.elastic;
 
+import io.whatnot.core.embedded.ElasticNode;
+import io.whatnot.core.model.Secret;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.StreamFailure;
@@ -7,6 +9,7 @@ import io.whatnot.core.wire.StreamFailure.Reason;
 import io.whatnot.node.raft.elastic.Host;
 import io.whatnot.node.raft.elastic.InstanceCalls;
 import io.whatnot.node.raft.elastic.MemberId;
+import io.whatnot.node.raft.elastic.Room;
 import io.whatnot.node.raft.elastic.Seat;
 import io.whatnot.node.raft.v1.ElasticMessages.InstanceRequest;
 import io.whatnot.node.raft.v1.ElasticMessages.InstanceResponse;
@@ -38,6 +41,12 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
     boolean isStopping;
     boolean hasEnded;
     boolean hasOtherSecret;
+    boolean isCutOff;
+    Room room = Room.AMPLE;
+    Secret session;
+
+    /** How many entries it can take in a round. */
+    long entriesPerRound = Integer.MAX_VALUE;
     /** Only instances on the same side reach each other. */
     int side;
 
@@ -48,7 +57,8 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
         this.sandbox = sandbox;
         this.process = Long.toString(world.random.nextLong());
         Loop loop = new Loop(this, call -> schedule(world.random.nextInt(50), call), world::timeOfDay);
-        this.participant = new Participant(loop, "shop", endpoint, this, this, levelMax, world.random);
+        this.participant = new Participant(loop, "shop", endpoint, this, this, levelMax, 0, world.random);
+        participant.vitals().watchClient(() -> isCutOff);
     }
 
     void start() {
@@ -62,6 +72,9 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
     void stop() {
         if (!isStopping) {
             isStopping = true;
+            if (world.grace != null) {
+                world.clock.schedule(world.grace.toMillis(), this::kill);
+            }
             schedule(
                     0,
                     () -> participant.close().whenComplete((done, failure) -> {
@@ -69,6 +82,25 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
                         hasEnded = true;
                     }));
         }
+    }
+
+    /** SIGTERM, while the application goes on with its work. */
+    void leave() {
+        schedule(0, participant::leave);
+    }
+
+    void openSession() {
+        session = new Secret(world.random.nextLong(), 0);
+        world.sessions.add(session);
+        schedule(0, () -> participant.sessionIs(session));
+    }
+
+    ElasticNode.Condition condition() {
+        return participant.vitals().condition();
+    }
+
+    boolean isReady() {
+        return condition().unready().isEmpty();
     }
 
     void kill() {
@@ -134,6 +166,11 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
     }
 
     @Override
+    public Room room() {
+        return room;
+    }
+
+    @Override
     public void close() {}
 
     @Override
@@ -155,7 +192,7 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
                         () -> answer.completeExceptionally(
                                 failure(Reason.TLS_DIFFERS, "no TLS; check WHATNOT_SECRET")));
             } else if (other == null) {
-                schedule(0, () -> answer.completeExceptionally(new IOException("connection refused")));
+                schedule(0, () -> answer.completeExceptionally(failure(Reason.NOBODY_LISTENS, "connection refused")));
             } else if (other.side == side) {
                 other.handler.apply(request).whenComplete((response, failure) -> {
                     if (failure == null) {
@@ -208,6 +245,16 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
         return world.kind == World.Kind.RECORD
                 ? new Identity(sandbox, process, "", world.zones.apply(endpoint))
                 : Identity.UNKNOWN;
+    }
+
+    @Override
+    public Replacement replacement() {
+        return new Replacement(Optional.ofNullable(world.grace), List.of());
+    }
+
+    @Override
+    public String remedyFor(Identity identity) {
+        return "delete its machine";
     }
 
     @Override

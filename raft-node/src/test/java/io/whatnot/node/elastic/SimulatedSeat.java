@@ -3,6 +3,7 @@ package io.whatnot.node.elastic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Sets;
+import io.whatnot.core.model.Secret;
 import io.whatnot.node.raft.elastic.Generation;
 import io.whatnot.node.raft.elastic.Lineup;
 import io.whatnot.node.raft.elastic.MemberId;
@@ -19,31 +20,41 @@ import java.util.stream.Stream;
 
 /**
  * A seat with as much of Raft as the decisions about members depend on: terms, logs, joint changes and majorities. It acts
- * on the other seats directly, in rounds. A leader appends a new entry in each round, as if clients were writing.
+ * on the other seats directly, in rounds. A leader appends writes in each round, or a heartbeat while writes are paused.
  */
 @SuppressWarnings("NullAway") // what does not exist yet is null
 final class SimulatedSeat implements Seat {
     private static final long TIMEOUT_MILLIS = 1_000;
 
     /** A log, by its last entry. The state is the chain of all entries. */
-    record Entry(Entry previous, long index, long term, Lineup lineup, Generation generation) {
-        @SuppressWarnings("ReferenceEquality") // two leaders may append equal entries
-        boolean contains(Entry other) {
+    record Entry(Entry previous, long index, long term, Lineup lineup, Generation generation, boolean isWrite) {
+        Entry at(long earlier) {
             Entry entry = this;
-            while (entry.index > other.index) {
+            while (entry.index > earlier) {
                 entry = entry.previous;
             }
-            return entry == other;
+            return entry;
+        }
+
+        @SuppressWarnings("ReferenceEquality") // two leaders may append equal entries
+        boolean contains(Entry other) {
+            return at(other.index) == other;
         }
     }
 
-    private static final Entry START = new Entry(null, 0, 0, Lineup.NONE, null);
+    private static final Entry START = new Entry(null, 0, 0, Lineup.NONE, null, false);
     private static final Comparator<Entry> NEWER =
             Comparator.comparingLong(Entry::term).thenComparingLong(Entry::index);
 
     final MemberId id;
     final Owner owner;
     long startMillis;
+
+    /** Its apply thread has died. */
+    boolean appliesNothing;
+
+    private boolean isPaused;
+    private long applied;
     private final SimulatedInstance instance;
     private final World world;
     private Generation generation;
@@ -107,9 +118,32 @@ final class SimulatedSeat implements Seat {
                 log.lineup,
                 log.term,
                 log.index,
-                committed.index,
+                applied(),
                 world.level,
+                generation == null ? 0 : world.stateBytes,
                 world.hasHolders);
+    }
+
+    private long applied() {
+        applied = appliesNothing ? applied : committed.index;
+        return applied;
+    }
+
+    @Override
+    public void pauseWrites(boolean pauses) {
+        isPaused = pauses;
+    }
+
+    @Override
+    public boolean hasSession(Secret session) {
+        return world.sessions.contains(session);
+    }
+
+    @Override
+    public void endSession(Secret session) {
+        if (serves()) {
+            world.sessionEnded(session);
+        }
     }
 
     boolean serves() {
@@ -132,12 +166,16 @@ final class SimulatedSeat implements Seat {
             case REMOVE_VOTER -> !member.equals(id) && voters.remove(member);
         };
         assertThat(isChange).as("%s %s in %s", kind, member, log.lineup).isTrue();
-        if (kind == Change.ADD_VOTER && reached().noneMatch(seat -> seat.id.equals(member))) {
+        if (kind == Change.ADD_VOTER && reached().noneMatch(seat -> seat.id.equals(member) && seat.canReach(log))) {
             return CompletableFuture.failedFuture(new IllegalStateException("it has not caught up"));
         }
         append(new Lineup(voters, voters.equals(log.lineup.voters()) ? Set.of() : log.lineup.voters(), learners));
         change = new CompletableFuture<>();
         return change;
+    }
+
+    private boolean canReach(Entry end) {
+        return end.index - log.index <= instance.entriesPerRound;
     }
 
     @Override
@@ -151,7 +189,9 @@ final class SimulatedSeat implements Seat {
             return;
         }
         if (id.equals(leader)) {
-            append(log.lineup);
+            for (int i = 0; i < (isPaused ? 1 : world.writesPerRound); i++) {
+                log = new Entry(log, log.index + 1, term, log.lineup, generation, !isPaused);
+            }
             replicate();
         }
         if (leader != null && world.now() - heardAt > (id.equals(leader) ? 2 : 1) * TIMEOUT_MILLIS) {
@@ -202,7 +242,7 @@ final class SimulatedSeat implements Seat {
 
     private void append(Lineup lineup) {
         lineupIndex = lineup.equals(log.lineup) ? lineupIndex : log.index + 1;
-        log = new Entry(log, log.index + 1, term, lineup, generation);
+        log = new Entry(log, log.index + 1, term, lineup, generation, false);
     }
 
     private void replicate() {
@@ -218,14 +258,19 @@ final class SimulatedSeat implements Seat {
         boolean hasServed = serves();
         for (SimulatedSeat member : members) {
             member.term = term;
-            member.log = log;
-            member.committed =
-                    member == this || committed.index > member.committed.index ? committed : member.committed;
+            long common = log.contains(member.log) ? member.log.index : member.committed.index;
+            member.log = member == this ? log : log.at(common + member.instance.entriesPerRound);
+            member.committed = member == this || committed.index > member.committed.index
+                    ? committed.at(member.log.index)
+                    : member.committed;
             member.leaderIs(id);
             member.heardAt = member == this ? heardAt : world.now();
         }
         if (isMajority(members)) {
             heardAt = world.now();
+        }
+        if (isMajority(
+                members.stream().filter(member -> member.log.index == log.index).toList())) {
             committed = log;
             world.committed(log);
             finishChange();

@@ -60,6 +60,7 @@ class TakeoverTest {
                 .filter(it -> it != survivor)
                 .forEach(dead -> assertThat(survivor.waitsFor())
                         .contains(dead.endpoint + " (connection refused; its machine does not report)"));
+        world.pass(35_000);
         assertThat(survivor.waitsFor()).contains("whatnot found --connect " + survivor.endpoint);
 
         world.proves = true;

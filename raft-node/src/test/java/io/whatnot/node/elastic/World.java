@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Sets;
 import io.whatnot.core.engine.VirtualScheduler;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.Secret;
 import io.whatnot.node.raft.elastic.Generation;
 import io.whatnot.node.raft.elastic.Lineup;
 import io.whatnot.node.raft.elastic.MemberId;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -52,6 +55,18 @@ final class World {
 
     int level = 12;
     int delayMillisMax = 5;
+    int writesPerRound = 1;
+    long stateBytes = 1 << 20;
+
+    /** The platform kills an instance so long after it has told it to stop; null if it waits, and names no time. */
+    Duration grace;
+
+    final Set<Secret> sessions = new HashSet<>();
+
+    /** How often a leader has committed without a write that was acknowledged. */
+    int lostWrites;
+
+    private SimulatedSeat.Entry lastWrite;
     boolean hasHolders = true;
     boolean isPlatformUp = true;
     boolean proves = true;
@@ -89,6 +104,22 @@ final class World {
     }
 
     // ---- instances
+
+    /** A cluster in which all instances have their roles. */
+    static World with(Kind kind, int instances) {
+        return new World(kind, 1).settledWith(instances);
+    }
+
+    World settledWith(int instances) {
+        SimulatedInstance first = start();
+        if (kind == Kind.LIST) {
+            pass(1_000);
+            var unused = first.seat.owner.found();
+        }
+        start(instances - 1);
+        settle();
+        return this;
+    }
 
     SimulatedInstance start() {
         return start("the shop", 12);
@@ -190,7 +221,25 @@ final class World {
         }
     }
 
+    void sessionEnded(Secret session) {
+        assertThat(lies || running().noneMatch(it -> session.equals(it.session)))
+                .as("only the session of a dead process is ended")
+                .isTrue();
+        sessions.remove(session);
+    }
+
     void committed(SimulatedSeat.Entry entry) {
+        if (lastWrite != null && !entry.contains(lastWrite)) {
+            lostWrites++;
+            lastWrite = null;
+        }
+        for (var each = entry;
+                each.index() > 0 && (lastWrite == null || each.index() > lastWrite.index());
+                each = each.previous()) {
+            if (each.isWrite()) {
+                lastWrite = each;
+            }
+        }
         SimulatedSeat.Entry last = lastCommitted;
         if (last != null && !lies) {
             assertThat(Generations.isNewer(last.generation(), entry.generation())

@@ -258,7 +258,7 @@ public final class RaftTargets {
                                 new NodeLevels(
                                         "n1",
                                         FeatureLevel.NEWEST,
-                                        new HeapGauge(0),
+                                        new HeapGauge(0, () -> 0),
                                         () -> 0,
                                         List::of,
                                         client,

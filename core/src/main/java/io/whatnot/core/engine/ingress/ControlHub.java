@@ -211,7 +211,7 @@ public final class ControlHub {
             this.stream = stream;
             this.outbox = new Outbox<>(
                     stream,
-                    items -> Reply.frame(clusterId.getAsLong(), machine.state().revision(), items),
+                    items -> Reply.frame(clusterId.getAsLong(), machine.state(), items),
                     Reply::bytes,
                     Reply::sentBytes,
                     FRAME_REPLIES_MAX);

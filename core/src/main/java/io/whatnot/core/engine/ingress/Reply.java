@@ -1,11 +1,13 @@
 package io.whatnot.core.engine.ingress;
 
 import io.whatnot.core.engine.Answer;
+import io.whatnot.core.engine.RecoveryProgress;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.protocol.KeyResultCodec;
 import io.whatnot.core.protocol.ResultCodec;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.Applied;
+import io.whatnot.core.state.State;
 import java.util.List;
 
 /** A reply queued on a client's control stream. Encoding is deferred until it is sent. */
@@ -71,9 +73,11 @@ sealed interface Reply {
     record OfLeader(V1.Leader leader) implements Reply {}
 
     /** Builds a frame from the replies, in order, with the cluster's id and the revision that the node has applied. */
-    static V1.ControlReply frame(long clusterId, long revision, List<Reply> replies) {
-        V1.ControlReply.Builder frame =
-                V1.ControlReply.newBuilder().setClusterId(clusterId).setRevision(revision);
+    static V1.ControlReply frame(long clusterId, State state, List<Reply> replies) {
+        V1.ControlReply.Builder frame = V1.ControlReply.newBuilder()
+                .setClusterId(clusterId)
+                .setRevision(state.revision())
+                .setRecoveryLeftMillis(RecoveryProgress.leftMillis(state, state.timeMillis()));
         for (Reply reply : replies) {
             if (reply instanceof OfAnswer answer) {
                 frame.addAnswers(answer.encode());

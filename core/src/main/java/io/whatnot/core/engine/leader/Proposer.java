@@ -8,7 +8,9 @@ import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
+import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.protocol.EntryCodec;
+import io.whatnot.core.protocol.RequestCodec;
 import io.whatnot.core.time.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,6 +113,11 @@ public final class Proposer {
             sink.answer(Answer.tryLater("the leader has " + waiting.get() + " requests waiting; try again later", 50));
             return;
         }
+        String pause = isPriority ? "" : log.whyPaused();
+        if (!pause.isEmpty()) {
+            sink.answer(Answer.tryLater(pause, 50));
+            return;
+        }
         if (!isPriority && !log.hasRoom()) {
             if (underWay.get() == 0) {
                 tick(); // Only after another entry can a snapshot be made that shortens the log.
@@ -122,6 +129,12 @@ public final class Proposer {
         waitingBytes.addAndGet(request.bytes().size());
         (isPriority ? first : others).add(request.sender(), new Submission(request, sink));
         drain();
+    }
+
+    /** Closes a session in the name of its client, with a number that the client can't have used. */
+    public void close(long session) {
+        Request request = new Request(session, Long.MAX_VALUE, 0, List.of(), "", new SessionCommand.Close());
+        submit(new DecodedRequest(RequestCodec.encode(request), request), true, answer -> {});
     }
 
     /** Advances cluster time in the log, with an empty entry if no request is queued. */

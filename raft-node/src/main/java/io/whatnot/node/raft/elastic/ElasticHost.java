@@ -9,8 +9,8 @@ import io.whatnot.node.raft.transport.RaftRpcServer;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A host on JRaft. Its port stays bound from its creation until it is closed. */
-public final class ElasticHost implements Host {
+/** The part of a {@link Host} that needs JRaft. Its port stays bound from its creation until it is closed. */
+public final class ElasticHost implements AutoCloseable {
     /** What to do if one of an instance's ports can't be used. */
     public static final String PORT_REMEDY = "An instance needs the port of its address and the next one. Set"
             + " WHATNOT_ADDRESS to host:port, with a host of this machine where both are free";
@@ -62,12 +62,11 @@ public final class ElasticHost implements Host {
         }
     }
 
-    @Override
     public InstanceCalls calls() {
         return calls;
     }
 
-    @Override
+    /** See {@link Host#open}. */
     public Seat open(MemberId id, Seat.Owner owner) throws IOException {
         return new RaftSeat(id, owner, options, port, folder, nodes);
     }

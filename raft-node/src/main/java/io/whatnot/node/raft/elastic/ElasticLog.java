@@ -9,6 +9,7 @@ import io.whatnot.node.raft.jraft.HandOver;
 import io.whatnot.node.raft.transport.PeerIds;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +35,7 @@ final class ElasticLog implements NodeLog {
     private volatile @Nullable Replica replica;
 
     private volatile boolean isSealed;
+    private volatile boolean isPaused;
     /** The members that clients are sent to. */
     private volatile List<MemberId> shown = List.of();
 
@@ -107,6 +109,10 @@ final class ElasticLog implements NodeLog {
         engine().following(null);
     }
 
+    void pauseWrites(boolean pauses) {
+        isPaused = pauses;
+    }
+
     Listener engine() {
         return Objects.requireNonNull(listener);
     }
@@ -168,6 +174,11 @@ final class ElasticLog implements NodeLog {
     public boolean hasRoom() {
         Replica now = replica;
         return now == null || now.hasRoom();
+    }
+
+    @Override
+    public String whyPaused() {
+        return isPaused ? "the leader is stopping, and takes no changes until a successor has all data" : "";
     }
 
     @Override
@@ -290,7 +301,9 @@ final class ElasticLog implements NodeLog {
     @Override
     public Map<String, Long> counters() {
         Replica now = replica;
-        return now == null ? Map.of() : now.counters();
+        Map<String, Long> counters = new HashMap<>(now == null ? Map.of() : now.counters());
+        counters.put("copies", (long) owner.copies());
+        return counters;
     }
 
     @Override

@@ -9,6 +9,9 @@ public interface Host extends AutoCloseable {
     /** Opens a seat. The previous one must be closed. */
     Seat open(MemberId id, Seat.Owner owner) throws IOException;
 
+    /** Measures the host. Call it about once a second. */
+    Room room();
+
     @Override
     void close();
 }

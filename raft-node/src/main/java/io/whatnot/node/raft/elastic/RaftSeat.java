@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.LogId;
+import io.whatnot.core.model.Secret;
 import io.whatnot.core.state.State;
 import io.whatnot.node.raft.RaftPort;
 import io.whatnot.node.raft.Replica;
@@ -143,6 +144,7 @@ final class RaftSeat implements Seat {
                 end.getIndex(),
                 applied,
                 state.level(),
+                state.bytes(),
                 state.sessions().count() > 0 || state.isRecovering());
     }
 
@@ -202,6 +204,21 @@ final class RaftSeat implements Seat {
     @Override
     public boolean handOver(MemberId successor) {
         return log.handOver(successor);
+    }
+
+    @Override
+    public void pauseWrites(boolean isPaused) {
+        log.pauseWrites(isPaused);
+    }
+
+    @Override
+    public boolean hasSession(Secret session) {
+        return log.engine().image().sessions().get(session) != null;
+    }
+
+    @Override
+    public void endSession(Secret session) {
+        log.engine().died(session);
     }
 
     @Override

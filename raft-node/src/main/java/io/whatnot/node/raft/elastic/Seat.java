@@ -1,6 +1,7 @@
 package io.whatnot.node.raft.elastic;
 
 import io.whatnot.core.engine.RecordKeeper;
+import io.whatnot.core.model.Secret;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,15 @@ public interface Seat extends AutoCloseable {
     /** Lets that voter lead. Waits until it does, or has failed to. */
     boolean handOver(MemberId successor);
 
+    /** While writes are paused, a leader takes only requests that free resources or keep sessions alive. */
+    void pauseWrites(boolean isPaused);
+
+    /** Whether its state has this session. */
+    boolean hasSession(Secret session);
+
+    /** Closes the session of a process that has ended, if this seat leads. Does not wait for the commit. */
+    void endSession(Secret session);
+
     /** Stops at once, and drops the data. */
     @Override
     void close();
@@ -72,8 +82,9 @@ public interface Seat extends AutoCloseable {
             long lastIndex,
             long appliedIndex,
             int level,
+            long stateBytes,
             boolean hasHolders) {
-        public static final Status EMPTY = new Status(0, null, false, false, Lineup.NONE, 0, 0, 0, 0, false);
+        public static final Status EMPTY = new Status(0, null, false, false, Lineup.NONE, 0, 0, 0, 0, 0, false);
     }
 
     /** What a seat needs of its instance. Called on any thread; no method blocks. */
@@ -86,6 +97,9 @@ public interface Seat extends AutoCloseable {
 
         /** Why this instance has no cluster now; empty if it has one. */
         String waitsFor();
+
+        /** See {@link io.whatnot.core.embedded.ElasticNode.Condition#copies}. */
+        int copies();
 
         /**
          * An operator vouches that no instance runs which this one can't reach. Completes with a sentence that says what

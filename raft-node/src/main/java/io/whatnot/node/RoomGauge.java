@@ -1,0 +1,60 @@
+package io.whatnot.node;
+
+import io.whatnot.node.raft.HeapGauge;
+import io.whatnot.node.raft.elastic.Room;
+import java.io.File;
+import java.lang.ref.SoftReference;
+import java.nio.file.Path;
+
+/** Measures what an application's process and its temporary folder have left. It never asks for a collection. */
+final class RoomGauge {
+    /** A shortage begins above the first, and ends below the second, so that members don't change back and forth. */
+    private static final int SHORT_PERCENT = 90;
+
+    private static final int RELIEVED_PERCENT = 80;
+    private static final long SHORT_DISK_BYTES = 16 << 20;
+
+    /** One large request of the application is no shortage. */
+    private static final int SHORT_READINGS = 10;
+
+    private final File folder;
+    private final long stateBytesMax;
+
+    /** The JVM clears it before it throws an {@link OutOfMemoryError}, and otherwise keeps it while it is in use. */
+    private SoftReference<Object> canary = new SoftReference<>(new Object());
+
+    private int exhaustions;
+    private int shortReadings;
+
+    RoomGauge(Path folder, long stateBytesMax) {
+        this.folder = folder.toFile();
+        this.stateBytesMax = stateBytesMax;
+    }
+
+    Room measure() {
+        if (canary.get() == null) {
+            exhaustions++;
+            canary = new SoftReference<>(new Object());
+        }
+        // A size of 0 means that the file system does not say.
+        return of(HeapGauge.usedPercent(), folder.getTotalSpace() == 0 ? Long.MAX_VALUE : folder.getUsableSpace());
+    }
+
+    Room of(int heapPercent, long freeDiskBytes) {
+        boolean wasShort = shortReadings >= SHORT_READINGS;
+        String shortage = "";
+        if (heapPercent >= (wasShort ? RELIEVED_PERCENT : SHORT_PERCENT)) {
+            shortage = "its heap is " + heapPercent + " % full";
+        } else if (freeDiskBytes < (wasShort ? 2 : 1) * SHORT_DISK_BYTES) {
+            shortage = "the disk of " + folder + " is nearly full";
+        }
+        shortReadings = shortage.isEmpty() ? 0 : Math.min(SHORT_READINGS, shortReadings + 1);
+        long freeHeapBytes = Runtime.getRuntime().maxMemory() / 100 * Math.max(1, 100 - heapPercent);
+        return new Room(
+                stateBytesMax,
+                freeHeapBytes,
+                freeDiskBytes,
+                shortReadings < SHORT_READINGS ? "" : shortage,
+                exhaustions);
+    }
+}
