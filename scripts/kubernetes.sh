@@ -41,7 +41,7 @@ users: [{name: check, user: {token: "$token"}}]
 contexts: [{name: check, context: {cluster: check, user: check}}]
 EOF
   cd "$work" || exit # etcd's sockets are files in this folder
-  [ $# -gt 0 ] || start etcd --data-dir etcd --unsafe-no-fsync --listen-client-urls unix://etcd:1 --advertise-client-urls unix://etcd:1 \
+  [ -n "${1:-}" ] || start etcd --data-dir etcd --unsafe-no-fsync --listen-client-urls unix://etcd:1 --advertise-client-urls unix://etcd:1 \
     --listen-peer-urls unix://etcd:2 --initial-advertise-peer-urls unix://etcd:2 --initial-cluster default=unix://etcd:2
   start kube-apiserver --etcd-servers="$store" --bind-address=127.0.0.1 --advertise-address=127.0.0.1 --secure-port="$port" \
     --endpoint-reconciler-type=none --cert-dir=certs --token-auth-file=tokens --authorization-mode=RBAC --anonymous-auth=false \

@@ -3,6 +3,11 @@
 #
 #   whatnot secret shop | kubectl create secret generic shop-whatnot --from-file=secret=/dev/stdin
 #   kubectl apply -f conf/kubernetes/elastic.yaml
+#
+# Before Kubernetes 1.35, a pod learns its zone only from its Node. To spread the voters over zones there, also run:
+#
+#   kubectl create clusterrole whatnot-zones --verb=get --resource=nodes
+#   kubectl create clusterrolebinding shop-whatnot-zones --clusterrole=whatnot-zones --serviceaccount=NAMESPACE:shop
 
 apiVersion: v1
 kind: ServiceAccount
@@ -44,10 +49,16 @@ spec:
   template:
     metadata:
       labels: {app: shop}
+      # For a service mesh. Its proxy may end before the hand-over does, and these ports have their own TLS.
+      annotations:
+        traffic.sidecar.istio.io/excludeInboundPorts: "7400,7401"
+        traffic.sidecar.istio.io/excludeOutboundPorts: "7400,7401"
+        config.linkerd.io/skip-inbound-ports: "7400,7401"
+        config.linkerd.io/skip-outbound-ports: "7400,7401"
     spec:
       serviceAccountName: shop
       automountServiceAccountToken: true
-      terminationGracePeriodSeconds: 45 # an instance needs up to 20 s to leave; the rest is for your application
+      terminationGracePeriodSeconds: 45 # an instance uses up to 40 s of them to leave, while your application stops
       # If a machine fails with a majority of the voters, the cluster waits until its Node is deleted.
       topologySpreadConstraints:
         - maxSkew: 1
@@ -62,13 +73,32 @@ spec:
             matchLabels: {app: shop}
       containers:
         - name: shop
-          image: shop # your application. Give it a readiness probe that passes only when it has reached the cluster
+          image: shop # your application
+          # These are the paths of Spring Boot's actuator. Without Spring, serve HealthHandler.readiness and HealthHandler.liveness.
+          # An update stops an old pod when a new one is ready, so readiness must include that it has the data.
+          readinessProbe:
+            httpGet: {path: /actuator/health/readiness, port: http}
+            periodSeconds: 2
+            timeoutSeconds: 5
+          startupProbe:
+            httpGet: {path: /actuator/health/liveness, port: http}
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 300
+          # A restart loses this pod's copy of the data, so this probe is patient.
+          livenessProbe:
+            httpGet: {path: /actuator/health/liveness, port: http}
+            timeoutSeconds: 5
+            failureThreshold: 6
           env:
+            - name: JAVA_TOOL_OPTIONS # a process that ends frees its locks at once; a damaged one may keep them
+              value: -XX:+ExitOnOutOfMemoryError
             - name: WHATNOT_SECRET
               valueFrom: {secretKeyRef: {name: shop-whatnot, key: secret}}
             - name: WHATNOT_KUBERNETES_CONTAINER # needed if the pod gets a sidecar
               value: shop
           ports:
+            - {name: http, containerPort: 8080}
             - {name: whatnot, containerPort: 7400}
             - {name: whatnot-peers, containerPort: 7401}
           securityContext:

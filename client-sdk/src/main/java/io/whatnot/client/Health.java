@@ -3,8 +3,8 @@ package io.whatnot.client;
 import java.util.Optional;
 
 /**
- * Whether the cluster serves this client. The client knows this without a request, so the check is fast and never blocks. Use
- * {@code health().isHealthy()} in the health check of your application.
+ * Whether the cluster serves this client. The client knows this without a request, so the check is fast and never blocks. It is
+ * for dashboards and for the application. Probes should ask {@link Readiness} and {@link Liveness} instead.
  *
  * @param problem the reason why the client is not served; empty if it is
  */
@@ -12,8 +12,8 @@ public record Health(Optional<String> problem) {
     /**
      * Whether a majority of the cluster has confirmed the client's session recently, within two thirds of its ttl, and the client's
      * watches, caches, kept elements and candidacies work. One of these is a problem when it has not worked for 5 s. One that has
-     * ended is a problem until you close it, or start another at its path. During a recovery from a loss of memory, the cluster
-     * may still refuse locks and changes.
+     * ended is a problem until you close it, or start another at its path. A recovery from a loss of memory is a
+     * problem too, and so is a node in this process that has failed.
      */
     public boolean isHealthy() {
         return problem.isEmpty();

@@ -7,6 +7,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
@@ -16,17 +17,39 @@ import tools.jackson.core.json.JsonFactory;
  * and {@code {"healthy":false,"problem":"..."}}. An answer needs no request to the cluster. GET and HEAD are allowed; other
  * methods get status 405.
  *
+ * <p>{@link #readiness} and {@link #liveness} answer in the same way, for probes.
+ *
  * <p>The problem may contain names of nodes, so don't make it public. Needs the JDK's module {@code jdk.httpserver}.
  */
 public final class HealthHandler implements HttpHandler {
     private static final JsonFactory JSON = new JsonFactory();
 
-    private final NamespaceManager manager;
+    private final Supplier<Optional<String>> problem;
 
     /** Creates a handler for the health of this manager. The manager opens its session now, if it has none. */
     public HealthHandler(NamespaceManager manager) {
-        this.manager = Objects.requireNonNull(manager, "manager must not be null");
-        manager.health();
+        this(() -> manager.health().problem());
+        checked(manager).health();
+    }
+
+    private HealthHandler(Supplier<Optional<String>> problem) {
+        this.problem = problem;
+    }
+
+    /** Returns a handler for a readiness probe, which answers with {@link NamespaceManager#readiness}. */
+    public static HealthHandler readiness(NamespaceManager manager) {
+        checked(manager);
+        return new HealthHandler(() -> manager.readiness().problem());
+    }
+
+    /** Returns a handler for a liveness probe, which answers with {@link NamespaceManager#liveness}. */
+    public static HealthHandler liveness(NamespaceManager manager) {
+        checked(manager);
+        return new HealthHandler(() -> manager.liveness().problem());
+    }
+
+    private static NamespaceManager checked(NamespaceManager manager) {
+        return Objects.requireNonNull(manager, "manager must not be null");
     }
 
     @Override
@@ -44,11 +67,11 @@ public final class HealthHandler implements HttpHandler {
     }
 
     private void answer(HttpExchange exchange, boolean withBody) throws IOException {
-        Health health = manager.health();
+        Optional<String> now = problem.get();
         exchange.getResponseHeaders().set("Content-Type", "application/json");
         exchange.getResponseHeaders().set("Cache-Control", "no-store");
-        byte[] body = json(health.problem()).getBytes(StandardCharsets.UTF_8);
-        exchange.sendResponseHeaders(health.isHealthy() ? 200 : 503, withBody ? body.length : -1);
+        byte[] body = json(now).getBytes(StandardCharsets.UTF_8);
+        exchange.sendResponseHeaders(now.isEmpty() ? 200 : 503, withBody ? body.length : -1);
         if (withBody) {
             exchange.getResponseBody().write(body);
         }

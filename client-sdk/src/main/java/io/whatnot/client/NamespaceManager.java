@@ -6,6 +6,8 @@ import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Tracing;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /**
@@ -81,6 +83,24 @@ public interface NamespaceManager extends AutoCloseable {
     /** Whether the cluster serves this client. The first call opens the session, and reports that there is none yet. */
     default Health health() {
         throw Unimplemented.method(this, "NamespaceManager.health()");
+    }
+
+    /** Whether an old instance may be stopped for this one. Does not block. */
+    default Readiness readiness() {
+        return new Readiness(Optional.empty());
+    }
+
+    /** Whether this process can go on without a restart. Does not block. */
+    default Liveness liveness() {
+        return new Liveness(Optional.empty());
+    }
+
+    /**
+     * How many instances of an elastic cluster have its current data. Without a leader, only this instance's own copy
+     * counts. Empty if this process is no such instance. Does not block.
+     */
+    default OptionalInt copies() {
+        return OptionalInt.empty();
     }
 
     /**

@@ -8,8 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.core.SpringProperties;
 
 /**
  * How the instances of the application form an elastic cluster. Its name is {@code whatnot.cluster}.
@@ -27,6 +29,8 @@ public record ElasticProperties(
         @Nullable String secret,
         @Nullable String insecure,
         @DefaultValue Map<String, String> settings) {
+    private static final String ON_REFRESH = "onRefresh";
+
     /** Drops the blanks and quotes that files of properties or variables leave around a value. */
     public ElasticProperties {
         address = clean(address);
@@ -111,15 +115,31 @@ public record ElasticProperties(
         settings.forEach((name, value) -> builder.withNodeSetting(name, value.strip()));
     }
 
+    /** Whether the process will halt as soon as its beans exist, as it does to record a class archive. */
+    static boolean isTrainingRun() {
+        boolean isTraining = ON_REFRESH.equalsIgnoreCase(SpringProperties.getProperty("spring.context.exit"));
+        if (isTraining) {
+            LoggerFactory.getLogger(ElasticProperties.class)
+                    .info("This is a training run (spring.context.exit), so Whatnot joins no cluster.");
+        }
+        return isTraining;
+    }
+
     /** Starts the instance. */
     static NamespaceManager start(NamespaceManager.Builder builder) {
+        if (ON_REFRESH.equalsIgnoreCase(SpringProperties.getProperty("spring.context.checkpoint"))) {
+            throw new WrongPropertyException(
+                    "an instance can't be part of a checkpoint, because each restored process would have its identity",
+                    "Remove spring.context.checkpoint, or connect to servers with whatnot.endpoints.");
+        }
         try {
             return builder.build();
         } catch (IllegalArgumentException | IllegalStateException | UncheckedIOException e) {
             WrongPropertyException wrong = new WrongPropertyException(
                     "this instance can't start: " + e.getMessage(),
-                    "Correct this. The properties of an instance are whatnot.cluster, whatnot.peers.*, whatnot.address,"
-                            + " whatnot.secret, whatnot.insecure and whatnot.settings.*.");
+                    "On a laptop or in a test, add the line whatnot.endpoints=local. Otherwise correct the properties of"
+                            + " the instance: whatnot.cluster, whatnot.peers.*, whatnot.address, whatnot.secret,"
+                            + " whatnot.insecure and whatnot.settings.*.");
             wrong.initCause(e);
             throw wrong;
         }

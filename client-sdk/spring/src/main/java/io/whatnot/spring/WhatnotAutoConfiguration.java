@@ -1,17 +1,24 @@
 package io.whatnot.spring;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.whatnot.client.Health;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Peers;
 import io.whatnot.client.Tls;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.ApplicationAvailabilityBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
@@ -20,7 +27,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Makes the beans that the application has not made itself. */
-@AutoConfiguration
+@AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @EnableConfigurationProperties({WhatnotProperties.class, ElasticProperties.class, CachedLeasesProperties.class})
 public class WhatnotAutoConfiguration {
     /** For Spring. */
@@ -49,6 +56,9 @@ public class WhatnotAutoConfiguration {
         Optional<Peers> peers = properties.isLocal()
                 ? Optional.empty()
                 : Optional.ofNullable(peersBean.getIfAvailable()).or(elastic.peers()::create);
+        if (peers.isPresent() && ElasticProperties.isTrainingRun()) {
+            return builder.local();
+        }
         String secret = elastic.secret();
         if (peers.isPresent()) {
             properties.requireFitForPeers();
@@ -60,11 +70,33 @@ public class WhatnotAutoConfiguration {
         return peers.isPresent() ? ElasticProperties.start(builder) : properties.connect(builder);
     }
 
+    /** An instance keeps data for the others, so it must start even if nothing in this application uses it yet. */
+    @Bean
+    static LazyInitializationExcludeFilter whatnotStartsEagerly() {
+        return LazyInitializationExcludeFilter.forBeanTypes(NamespaceManager.class);
+    }
+
+    /** It has the name and the type of the bean that it replaces. */
+    @Bean
+    @ConditionalOnMissingBean(ApplicationAvailability.class)
+    ApplicationAvailabilityBean applicationAvailability(ObjectProvider<NamespaceManager> managers) {
+        return new InstanceAvailability(managers);
+    }
+
     @Bean
     @ConditionalOnMissingBean
     @ConditionalOnProperty("whatnot.namespace")
     Namespace whatnotNamespace(NamespaceManager whatnot, WhatnotProperties properties) {
         return properties.namespaceOf(whatnot);
+    }
+
+    /** Boot's probes show no reasons, so the details of the health have them. */
+    private static Map<String, Object> details(NamespaceManager whatnot, Health health) {
+        Map<String, Object> details = new LinkedHashMap<>();
+        health.problem().ifPresent(problem -> details.put("problem", problem));
+        whatnot.readiness().problem().ifPresent(problem -> details.put("notReady", problem));
+        whatnot.liveness().problem().ifPresent(problem -> details.put("notLive", problem));
+        return details;
     }
 
     /** Locks for Spring Integration. */
@@ -98,8 +130,8 @@ public class WhatnotAutoConfiguration {
     @ConditionalOnClass(MeterBinder.class)
     static class ForMicrometer {
         @Bean
-        WhatnotMetrics whatnotMetrics() {
-            return new WhatnotMetrics();
+        WhatnotMetrics whatnotMetrics(ObjectProvider<NamespaceManager> managers) {
+            return new WhatnotMetrics(managers);
         }
     }
 
@@ -111,13 +143,12 @@ public class WhatnotAutoConfiguration {
         @Bean
         org.springframework.boot.actuate.health.HealthIndicator whatnotHealthIndicator(NamespaceManager whatnot) {
             whatnot.health(); // opens the session that the first check asks for
-            return () -> whatnot.health()
-                    .problem()
-                    .map(problem -> org.springframework.boot.actuate.health.Health.down()
-                            .withDetail("problem", problem)
-                            .build())
-                    .orElseGet(() ->
-                            org.springframework.boot.actuate.health.Health.up().build());
+            return () -> {
+                Health health = whatnot.health();
+                return org.springframework.boot.actuate.health.Health.status(health.isHealthy() ? "UP" : "DOWN")
+                        .withDetails(details(whatnot, health))
+                        .build();
+            };
         }
     }
 
@@ -129,13 +160,12 @@ public class WhatnotAutoConfiguration {
         @Bean
         org.springframework.boot.health.contributor.HealthIndicator whatnotHealthIndicator(NamespaceManager whatnot) {
             whatnot.health(); // opens the session that the first check asks for
-            return () -> whatnot.health()
-                    .problem()
-                    .map(problem -> org.springframework.boot.health.contributor.Health.down()
-                            .withDetail("problem", problem)
-                            .build())
-                    .orElseGet(() -> org.springframework.boot.health.contributor.Health.up()
-                            .build());
+            return () -> {
+                Health health = whatnot.health();
+                return org.springframework.boot.health.contributor.Health.status(health.isHealthy() ? "UP" : "DOWN")
+                        .withDetails(details(whatnot, health))
+                        .build();
+            };
         }
     }
 }

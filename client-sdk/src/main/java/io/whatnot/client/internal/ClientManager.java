@@ -1,13 +1,16 @@
 package io.whatnot.client.internal;
 
+import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.client.Access;
 import io.whatnot.client.Accuracy;
 import io.whatnot.client.Admin;
 import io.whatnot.client.Consistency;
 import io.whatnot.client.Health;
+import io.whatnot.client.Liveness;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.NodeStatus;
+import io.whatnot.client.Readiness;
 import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.ClientLock;
 import io.whatnot.client.internal.base.ClientOptions;
@@ -18,6 +21,7 @@ import io.whatnot.client.internal.base.RunningBodies.Finishing;
 import io.whatnot.client.internal.connection.ClusterView;
 import io.whatnot.client.internal.connection.StatusReader;
 import io.whatnot.client.internal.connection.WaitsReader;
+import io.whatnot.client.internal.embedded.OwnNode;
 import io.whatnot.client.internal.lease.Holdings;
 import io.whatnot.client.internal.lease.LeaseKeeper;
 import io.whatnot.client.internal.recipe.RecipeContext;
@@ -25,10 +29,10 @@ import io.whatnot.client.internal.session.Requests;
 import io.whatnot.client.internal.session.SessionKeeper;
 import io.whatnot.client.internal.watch.WatchStream;
 import io.whatnot.client.internal.wire.Founding;
+import io.whatnot.core.embedded.ElasticNode.Condition;
 import io.whatnot.core.model.NamespaceCommand;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
-import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.Wire;
 import java.time.Duration;
@@ -36,6 +40,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -43,6 +48,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -75,8 +81,8 @@ public final class ClientManager implements NamespaceManager {
     private @Nullable CompletableFuture<Void> ended;
     /** The client that sends admin commands; null if this client sends them itself. */
     private volatile @Nullable Supplier<NamespaceManager> operator;
-    /** Why the elastic node in this process has no cluster; empty if it has one, or if there is no such node. */
-    private volatile Supplier<String> waitsFor = () -> "";
+    /** Null unless this manager has started a node. */
+    private volatile @Nullable OwnNode ownNode;
 
     /**
      * Creates a client; normally called by {@link ManagerBuilder}. Time, threads, transport and randomness are
@@ -171,11 +177,34 @@ public final class ClientManager implements NamespaceManager {
 
     @Override
     public Health health() {
-        String waiting = waitsFor.get();
+        String waiting = context.start().waitsFor();
         return new Health(lock.get(() -> Optional.ofNullable(keeper.problem())
                 .map(problem ->
                         waiting.isEmpty() || keeper.isClosed() ? problem : "this instance has no cluster: " + waiting)
+                .or(() -> ofOwnNode(Condition::failure).map(why -> "this instance works only as a client: " + why))
                 .or(() -> Optional.ofNullable(context.problems().summary()))));
+    }
+
+    @Override
+    public Readiness readiness() {
+        return new Readiness(ofOwnNode(Condition::unready));
+    }
+
+    @Override
+    public Liveness liveness() {
+        return new Liveness(ofOwnNode(Condition::damage));
+    }
+
+    @Override
+    public OptionalInt copies() {
+        OwnNode node = ownNode;
+        return node != null && node.isElastic()
+                ? OptionalInt.of(node.condition().copies())
+                : OptionalInt.empty();
+    }
+
+    private Optional<String> ofOwnNode(Function<Condition, String> problem) {
+        return Optional.ofNullable(ownNode).map(OwnNode::condition).map(problem).filter(text -> !text.isEmpty());
     }
 
     @Override
@@ -256,9 +285,16 @@ public final class ClientManager implements NamespaceManager {
     }
 
     /** Tells the client that its only configured endpoint is the elastic node in this process. */
-    void followOwnInstance(Supplier<String> waitsFor, Supplier<V1.StatusReply> status) {
-        this.waitsFor = waitsFor;
+    void followOwnInstance(long foundingMillis, Supplier<String> waitsFor, Supplier<V1.StatusReply> status) {
+        context.start().await(foundingMillis, waitsFor);
         lock.run(() -> view.followOwnInstance(status));
+    }
+
+    /** Makes this the client of the application, which answers for the node in its process. */
+    void own(OwnNode node) {
+        ownNode = node;
+        lock.run(() -> keeper.onOpening(node::sessionIs));
+        node.watchClient(() -> lock.get(keeper::awaitsSession));
     }
 
     /** Whether the client has sent all that it has decided to send. A test clock must not run ahead of that. */

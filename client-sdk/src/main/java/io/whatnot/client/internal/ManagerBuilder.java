@@ -275,6 +275,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
                 operator.close();
                 node.close();
             });
+            manager.own(node);
             if (administersInProcess(node)) {
                 manager.administerBy(operator); // nodes do not trust admin commands that come over the network
             }
@@ -292,7 +293,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     private ClientManager connect(OwnNode node, ClientOptions options, Consumer<String> onNamespace, Runnable release) {
         ClientManager manager = connect(node.isElastic(), options, onNamespace, release);
         if (node.isElastic()) {
-            manager.followOwnInstance(node::waitsFor, node::status);
+            manager.followOwnInstance(node.foundingMillis(), node::waitsFor, node::status);
         }
         return manager;
     }

@@ -144,7 +144,7 @@ public final class Simulated {
     /** Treats the client's only endpoint as the elastic node in its process. */
     public static void followOwnInstance(
             NamespaceManager client, Supplier<String> waitsFor, Supplier<V1.StatusReply> status) {
-        manager(client).followOwnInstance(waitsFor, status);
+        manager(client).followOwnInstance(0, waitsFor, status);
     }
 
     /** The endpoints that the client knows. */

@@ -91,6 +91,11 @@ final class SeatTest {
             opened.push(this);
         }
 
+        @Override
+        public int copies() {
+            return 0;
+        }
+
         void reopen() throws IOException {
             seat.close();
             id = new MemberId(endpoint, ++numbers);

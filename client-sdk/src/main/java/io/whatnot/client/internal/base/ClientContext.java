@@ -21,7 +21,8 @@ public record ClientContext(
         GatheringExecutor callbacks,
         RandomGenerator random,
         Problems problems,
-        RunningBodies bodies) {
+        RunningBodies bodies,
+        ClusterStart start) {
     public ClientContext(
             ClientOptions options, Scheduler scheduler, GatheringExecutor callbacks, RandomGenerator random) {
         this(options, new ClientLock(options.logger(ClientLock.class), callbacks), scheduler, callbacks, random);
@@ -33,7 +34,15 @@ public record ClientContext(
             Scheduler scheduler,
             GatheringExecutor callbacks,
             RandomGenerator random) {
-        this(options, lock, scheduler, callbacks, random, new Problems(), new RunningBodies(lock));
+        this(
+                options,
+                lock,
+                scheduler,
+                callbacks,
+                random,
+                new Problems(),
+                new RunningBodies(lock),
+                new ClusterStart(scheduler));
     }
 
     public Logger logger(Class<?> of) {
@@ -46,7 +55,12 @@ public record ClientContext(
 
     /** Returns the deadline of a request that is made now. */
     public long requestDeadline() {
-        return nanoTime() + TimeUnit.MILLISECONDS.toNanos(options.requestMillis());
+        return nanoTime() + TimeUnit.MILLISECONDS.toNanos(requestMillis());
+    }
+
+    /** How long a request that is made now may go without an answer. */
+    public long requestMillis() {
+        return options.requestMillis() + start.leftMillis();
     }
 
     /** Returns a stopped timer whose task runs under the lock. */

@@ -81,6 +81,11 @@ public final class RequestSender {
 
     private long lastCallId;
     private long lastOrder;
+
+    /** As the last frame has reported it, and when that came. */
+    private long recoveryLeftMillis;
+
+    private long recoveryReportedNanos;
     private boolean closed;
 
     public RequestSender(ClientContext context, Wire wire, ClusterView view, Listener listener) {
@@ -218,6 +223,8 @@ public final class RequestSender {
         @Override
         public void received(ControlConnection from, V1.ControlReply frame) {
             long epoch = Revision.epochOf(frame.getRevision());
+            recoveryLeftMillis = frame.getRecoveryLeftMillis();
+            recoveryReportedNanos = recoveryLeftMillis == 0 ? 0 : context.nanoTime();
             listener.epochSeen(epoch);
             for (V1.Answer answer : frame.getAnswersList()) {
                 PendingCall call = from.calls.remove(answer.getId());
@@ -284,6 +291,9 @@ public final class RequestSender {
         } else {
             if (call.needsLeader()) {
                 connections.served();
+                if (recoveryLeftMillis == 0) {
+                    context.start().isOver();
+                }
             }
             finish(call, answered, "");
         }
@@ -395,6 +405,15 @@ public final class RequestSender {
     /** Whether the connected node answers and does not report an unreachable leader. */
     public boolean isServed() {
         return connections.isServed();
+    }
+
+    /** How much longer the cluster recovers from a loss of memory; 0 if it does not. */
+    public long recoveryLeftMillis() {
+        return recoveryLeftMillis == 0
+                ? 0
+                : Math.max(
+                        0,
+                        recoveryLeftMillis - TimeUnit.NANOSECONDS.toMillis(context.nanoTime() - recoveryReportedNanos));
     }
 
     boolean isClosed() {

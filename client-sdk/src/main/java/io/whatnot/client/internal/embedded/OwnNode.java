@@ -3,15 +3,19 @@ package io.whatnot.client.internal.embedded;
 import io.whatnot.client.Peers;
 import io.whatnot.client.internal.wire.InProcessWire;
 import io.whatnot.core.embedded.ElasticNode;
+import io.whatnot.core.embedded.ElasticNode.Condition;
 import io.whatnot.core.embedded.EmbeddedNode;
 import io.whatnot.core.embedded.NodeStarter;
+import io.whatnot.core.model.Secret;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.state.TtlBounds;
 import io.whatnot.core.wire.Wire;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -27,6 +31,9 @@ public final class OwnNode implements AutoCloseable {
     private final List<String> seeds;
     private final CompletableFuture<Void> closing = new CompletableFuture<>();
     private final CompletableFuture<Void> closed;
+    private final long foundingMillis;
+    private volatile String failure = "";
+    private volatile boolean hasCaughtUp;
 
     /**
      * Starts the node.
@@ -39,6 +46,11 @@ public final class OwnNode implements AutoCloseable {
     public OwnNode(Logger log, NodeOptions.Plan plan, Function<Runnable, Thread> threads) {
         Peers peers = plan.peers();
         NodeStarter starter = starter(peers != null);
+        this.foundingMillis = peers == null
+                ? 0
+                : peers.trustedAfter()
+                        .map(time -> time.toMillis() + TtlBounds.USUAL_MILLIS)
+                        .orElse(0L);
         CompletableFuture<Void> failed = new CompletableFuture<>();
         try {
             this.node = peers != null
@@ -47,6 +59,7 @@ public final class OwnNode implements AutoCloseable {
                         log.error(
                                 "the node in this process has stopped: {}. The client continues with the other nodes",
                                 why);
+                        failure = "its node has stopped: " + why;
                         failed.complete(null);
                     });
         } catch (IOException e) {
@@ -62,6 +75,10 @@ public final class OwnNode implements AutoCloseable {
     }
 
     private static NodeStarter starter(boolean isElastic) {
+        if ("runtime".equals(System.getProperty("org.graalvm.nativeimage.imagecode"))) {
+            throw new IllegalStateException("a node can't run in a native image, because its Raft library needs"
+                    + " reflection. Run the application on a JVM, or connect it to servers");
+        }
         String needs = isElastic
                 ? "an elastic cluster needs the module io.whatnot:whatnot-embedded"
                 : "withRaft(...) needs the module io.whatnot:whatnot-raft-node";
@@ -98,6 +115,38 @@ public final class OwnNode implements AutoCloseable {
     /** Why an elastic node has no cluster now; empty if it has one. Does not block. */
     public String waitsFor() {
         return node instanceof ElasticNode elastic ? elastic.waitsFor() : "";
+    }
+
+    /** The time that a founding by timing and its recovery take; 0 if there is no such founding. */
+    public long foundingMillis() {
+        return foundingMillis;
+    }
+
+    /** A node with a folder does not start again by itself, so its failure is a damage. Does not block. */
+    public Condition condition() {
+        if (node instanceof ElasticNode elastic) {
+            return elastic.condition();
+        }
+        String failed = failure;
+        if (!hasCaughtUp && node.engine().hasCaughtUp()) {
+            hasCaughtUp = true;
+        }
+        String unready = failed.isEmpty() ? "its node has not caught up with the other nodes yet" : failed;
+        return new Condition(hasCaughtUp ? "" : unready, failed, failed, 0);
+    }
+
+    /** See {@link ElasticNode#sessionIs}. */
+    public void sessionIs(Secret session) {
+        if (node instanceof ElasticNode elastic) {
+            elastic.sessionIs(session);
+        }
+    }
+
+    /** See {@link ElasticNode#watchClient}. */
+    public void watchClient(BooleanSupplier isCutOff) {
+        if (node instanceof ElasticNode elastic) {
+            elastic.watchClient(isCutOff);
+        }
     }
 
     /** What the node knows of its cluster now. Does not block. */

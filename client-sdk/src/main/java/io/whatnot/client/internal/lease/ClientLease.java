@@ -10,6 +10,7 @@ import io.whatnot.client.internal.connection.CallHandler;
 import io.whatnot.client.internal.connection.CallHandler.Answered;
 import io.whatnot.client.internal.connection.Deadlines;
 import io.whatnot.client.internal.session.ClientSession;
+import io.whatnot.client.internal.session.SessionKeeper;
 import io.whatnot.client.internal.session.TimeBound.Deadline;
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.Blocker;
@@ -165,7 +166,9 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
             return;
         }
         long left = session.notReachedBefore(deadline) - keeper.sessions().leaseNanos();
-        if (left <= 0) {
+        if (left <= 0 && keeper.sessions().isClockInDoubt()) {
+            expiry.start(SessionKeeper.DOUBT_LOOK_MILLIS);
+        } else if (left <= 0) {
             lose(LossReason.EXPIRED);
         } else {
             expiry.start(TimeUnit.NANOSECONDS.toMillis(left) + 1);

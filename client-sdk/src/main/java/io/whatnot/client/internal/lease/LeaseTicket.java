@@ -109,13 +109,12 @@ final class LeaseTicket implements CommandCall.Tracker {
 
     /** When the client gives up in any case. */
     private long lastNanos() {
-        return waitNanos + TimeUnit.MILLISECONDS.toNanos(context.options().requestMillis());
+        return waitNanos + TimeUnit.MILLISECONDS.toNanos(context.requestMillis());
     }
 
     /** When the client gives up if no node serves it. */
     private long unservedNanos() {
-        boolean isShort = acquire.waitMillis() > 0
-                && acquire.waitMillis() < context.options().requestMillis();
+        boolean isShort = acquire.waitMillis() > 0 && acquire.waitMillis() < context.requestMillis();
         return isShort ? overdueNanos() : lastNanos();
     }
 

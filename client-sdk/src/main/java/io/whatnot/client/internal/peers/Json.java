@@ -60,6 +60,13 @@ record Json(String text, Map<String, Json> properties, List<Json> items) {
         return !at(path).equals(MISSING);
     }
 
+    /** The properties of an object of texts. */
+    Map<String, String> texts() {
+        Map<String, String> texts = new TreeMap<>();
+        properties.forEach((name, value) -> texts.put(name, value.text));
+        return texts;
+    }
+
     /** Reads one value. It skips each property, at any depth, whose name is not wanted. */
     static Json read(InputStream in, Predicate<String> wanted) throws IOException {
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), in)) {
@@ -77,7 +84,7 @@ record Json(String text, Map<String, Json> properties, List<Json> items) {
         return new UnreadableException("too large to keep in " + (KEPT_BYTES_MAX >> 20) + " MiB");
     }
 
-    /** An object whose values are texts or such objects. */
+    /** An object whose values are texts, booleans, or lists and objects of those. */
     static byte[] write(Map<String, ?> object) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (JsonGenerator generator = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
@@ -91,6 +98,12 @@ record Json(String text, Map<String, Json> properties, List<Json> items) {
             generator.writeStartObject();
             object.forEach((name, each) -> write(each, generator.writeName(name.toString())));
             generator.writeEndObject();
+        } else if (value instanceof List<?> list) {
+            generator.writeStartArray();
+            list.forEach(each -> write(each, generator));
+            generator.writeEndArray();
+        } else if (value instanceof Boolean flag) {
+            generator.writeBoolean(flag);
         } else {
             generator.writeString(value.toString());
         }

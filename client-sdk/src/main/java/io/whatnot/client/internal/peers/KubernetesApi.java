@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -38,6 +39,7 @@ final class KubernetesApi {
     /** A kind of object, and the rule of a role that Whatnot needs for it. */
     enum Resource {
         PODS("Pod", "/api/v1", "pods", "{apiGroups: [\"\"], resources: [pods], verbs: [get, list]}"),
+        NODES("Node", "/api/v1", "nodes", "{apiGroups: [\"\"], resources: [nodes], verbs: [get]}"),
         LEASES(
                 "Lease",
                 "/apis/coordination.k8s.io/v1",
@@ -59,7 +61,15 @@ final class KubernetesApi {
 
     private record Request(String verb, String method, Resource resource, String name, String query) {}
 
-    private record Answer(int code, Json body) {
+    private record Answer(int code, Json body, String retryAfter) {
+        boolean isStale() {
+            return body.textAt("message").contains("Too large resource version");
+        }
+
+        boolean isOverloaded() {
+            return (code == 429 || code >= 500) && !isStale();
+        }
+
         boolean is(String kind) {
             return code / 100 == 2 && body.textAt("kind").equals(kind);
         }
@@ -84,8 +94,16 @@ final class KubernetesApi {
     private final String namespace;
     private final InstantSource clock;
     private final Duration timeout;
+    private final ApiPause pause;
 
-    KubernetesApi(URI server, ServiceAccount account, String namespace, InstantSource clock, Duration timeout) {
+    KubernetesApi(
+            URI server,
+            ServiceAccount account,
+            String namespace,
+            InstantSource clock,
+            Duration timeout,
+            ApiPause pause) {
+        this.pause = pause;
         this.server = server;
         this.account = account;
         this.namespace = namespace;
@@ -160,6 +178,18 @@ final class KubernetesApi {
     }
 
     private Answer send(Request request, @Nullable Map<String, ?> object, Predicate<String> wanted) throws IOException {
+        pause.require();
+        Answer answer = exchange(request, object, wanted);
+        if (answer.isOverloaded()) {
+            pause.begin(String.valueOf(refusal(request, answer).getMessage()), answer.retryAfter());
+        } else {
+            pause.answered();
+        }
+        return answer;
+    }
+
+    private Answer exchange(Request request, @Nullable Map<String, ?> object, Predicate<String> wanted)
+            throws IOException {
         HttpURLConnection connection = open(request);
         try {
             if (object != null) {
@@ -182,8 +212,9 @@ final class KubernetesApi {
     }
 
     private HttpURLConnection open(Request request) throws IOException {
-        String path = request.resource().group + "/namespaces/" + namespace + "/" + request.resource().plural
-                + (request.name().isEmpty() ? "" : "/" + request.name());
+        String path =
+                request.resource().group + (request.resource() == Resource.NODES ? "" : "/namespaces/" + namespace)
+                        + "/" + request.resource().plural + (request.name().isEmpty() ? "" : "/" + request.name());
         HttpURLConnection connection = (HttpURLConnection)
                 URI.create(server + path + request.query()).toURL().openConnection(Proxy.NO_PROXY);
         if (connection instanceof HttpsURLConnection secure) {
@@ -205,14 +236,15 @@ final class KubernetesApi {
 
     private Answer receive(HttpURLConnection connection, Predicate<String> wanted) throws IOException {
         int code = connection.getResponseCode();
+        String retryAfter = Objects.requireNonNullElse(connection.getHeaderField("Retry-After"), "");
         InputStream body = code < 400 ? connection.getInputStream() : connection.getErrorStream();
         try {
-            return new Answer(code, body == null ? Json.MISSING : Json.read(new Limited(body), wanted));
+            return new Answer(code, body == null ? Json.MISSING : Json.read(new Limited(body), wanted), retryAfter);
         } catch (Json.UnreadableException e) {
             if (code / 100 == 2) {
                 throw e;
             }
-            return new Answer(code, Json.MISSING); // a proxy's page
+            return new Answer(code, Json.MISSING, retryAfter); // a proxy's page
         }
     }
 
@@ -254,12 +286,11 @@ final class KubernetesApi {
                     + ". The pod's service account needs a Role and a RoleBinding with this rule: "
                     + request.resource().rule);
         }
-        if (quote(answer).contains("Too large resource version")) {
+        if (answer.isStale()) {
             return stale();
         }
-        boolean isPassing = answer.code() == 429 || answer.code() >= 500;
         return new IOException(start + "answered with HTTP status " + answer.code() + ": " + quote(answer)
-                + (isPassing
+                + (answer.isOverloaded()
                         ? ". Check the health and the load of the control plane"
                         : ". Check the address and the namespace"));
     }

@@ -38,10 +38,16 @@ public final class KubernetesPeers implements Peers.Kubernetes {
     /** The UID of the own pod when it was first read. */
     private final AtomicReference<String> ownUid = new AtomicReference<>("");
 
+    /** The last record that was found to come from a backup. */
+    private volatile String restoredRecord = "";
+
+    private final ApiPause pause;
+
     KubernetesPeers(String labels, KubernetesOptions options, Surroundings surroundings) {
         this.selector = LabelSelector.canonical(labels);
         this.options = options;
         this.surroundings = surroundings;
+        this.pause = new ApiPause(surroundings.clock());
         this.account = new ServiceAccount(options.account());
         this.port = options.port();
         this.server = options.apiServer();
@@ -201,7 +207,41 @@ public final class KubernetesPeers implements Peers.Kubernetes {
         PodProcess process = PodProcess.running(
                 api.namespace(), pod, container, surroundings.clock().instant());
         // With hostNetwork the machine owns the ports. Two processes of one pod still can't both have one.
-        return new Identity(pod.uid(), process.evidence(), pod.machine(), pod.zone());
+        return new Identity(pod.uid(), process.evidence(), pod.machine(), zoneOf(pod, api));
+    }
+
+    /** The right to read Nodes is optional, because it needs a role in the whole cluster. */
+    private static String zoneOf(Pod pod, KubernetesApi api) throws IOException {
+        if (!pod.zone().isEmpty() || !KubernetesOptions.isName(pod.machine())) {
+            return pod.zone();
+        }
+        try {
+            Json node = api.get(Resource.NODES, pod.machine());
+            return node == null ? "" : node.textAt("metadata", "labels", Pod.ZONE);
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    @Override
+    public Replacement replacement() throws IOException {
+        Pod pod = ownPod(api());
+        List<String> containers = pod.lastingContainers();
+        return new Replacement(
+                pod.gracePeriod(container.orElse(containers.isEmpty() ? "" : containers.get(0))),
+                pod.lacksReadinessProbe()
+                        ? List.of("The pod " + pod.name() + " has no readiness probe, so an update can stop all old"
+                                + " instances before a new one has the data. Add a probe that asks readiness(); with"
+                                + " Spring Boot, that is /actuator/health/readiness.")
+                        : List.of());
+    }
+
+    @Override
+    public String remedyFor(Identity process) {
+        return process.machine().isEmpty()
+                ? ""
+                : "If that machine is down for good, make sure that it is switched off. Then run: kubectl delete node "
+                        + process.machine();
     }
 
     @Override
@@ -211,7 +251,7 @@ public final class KubernetesPeers implements Peers.Kubernetes {
             return Fate.unknown("it has not named a pod. Use Peers.kubernetes in all instances of the cluster");
         }
         KubernetesApi api = api();
-        Fate fate = known.get().fate(api);
+        Fate fate = (restoredRecord.contains(process.sandbox()) ? known.get().withoutVersion() : known.get()).fate(api);
         if (fate.hasEnded()) {
             ownPod(api); // an API that does not know the own pod is the wrong one, or has given this instance up
         }
@@ -220,7 +260,7 @@ public final class KubernetesPeers implements Peers.Kubernetes {
 
     @Override
     public Optional<RecordStore> recordOf(String cluster) {
-        return Optional.of(new LeaseRecord(this::api, cluster, service()));
+        return Optional.of(new LeaseRecord(this::api, cluster, service(), text -> restoredRecord = text));
     }
 
     private Pod ownPod(KubernetesApi api) throws IOException {
@@ -258,11 +298,12 @@ public final class KubernetesPeers implements Peers.Kubernetes {
 
     private KubernetesApi api() throws SetupException {
         if (server.isEmpty()) {
-            throw new SetupException("Peers.kubernetes needs a pod, but KUBERNETES_SERVICE_HOST is not set. Outside of"
-                    + " Kubernetes use Peers.dns, or name the API server in " + KubernetesOptions.API);
+            throw new SetupException("Peers.kubernetes needs a pod, but KUBERNETES_SERVICE_HOST is not set. On a laptop"
+                    + " or in a test, use NamespaceManager.local() instead. To reach Kubernetes from outside, name the"
+                    + " API server in " + KubernetesOptions.API);
         }
         String name = namespace.isPresent() ? namespace.get() : account.namespace();
-        return new KubernetesApi(server.get(), account, name, surroundings.clock(), surroundings.timeout());
+        return new KubernetesApi(server.get(), account, name, surroundings.clock(), surroundings.timeout(), pause);
     }
 
     @Override

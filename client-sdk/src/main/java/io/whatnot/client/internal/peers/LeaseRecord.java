@@ -11,12 +11,16 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /** A cluster's record, in an annotation of a Lease object. The Lease has no holder and no duration, so it never expires. */
 final class LeaseRecord implements RecordStore {
     private static final String RECORD = "whatnot.io/record";
     private static final String SERVICE = "whatnot.io/service";
     private static final String PREVIOUS_VERSION = "whatnot.io/previous-version";
+    private static final String OWN_UID = "whatnot.io/uid";
+    private static final Set<String> FLAGS_OF_OWNERS = Set.of("controller", "blockOwnerDeletion");
     private static final int READABLE_CHARACTERS_MAX = 63;
     private static final int HASH_BYTES = 10;
 
@@ -29,7 +33,14 @@ final class LeaseRecord implements RecordStore {
     private final String name;
     private final String service;
 
-    LeaseRecord(Access access, String cluster, String service) {
+    private final Consumer<String> onRestored;
+
+    /** As it was last read. An update replaces the whole object, so it sends back what others have added. */
+    private volatile Json lastMetadata = Json.MISSING;
+
+    /** @param onRestored gets the text of a record that comes from a backup */
+    LeaseRecord(Access access, String cluster, String service, Consumer<String> onRestored) {
+        this.onRestored = onRestored;
         this.access = access;
         this.name = nameOf(cluster);
         this.service = service;
@@ -72,13 +83,27 @@ final class LeaseRecord implements RecordStore {
                     + " If you have changed the labels, stop all old instances, then run: kubectl annotate --overwrite"
                     + " --namespace " + api.namespace() + " lease " + name + " '" + SERVICE + "=" + service + "'");
         }
-        return Optional.of(new Version(
-                annotations.textAt(RECORD), metadata.textAt("uid") + " " + metadata.textAt("resourceVersion")));
+        if (isRestored(metadata)) {
+            onRestored.accept(annotations.textAt(RECORD));
+        }
+        lastMetadata = metadata;
+        return Optional.of(new Version(annotations.textAt(RECORD), tagOf(metadata)));
+    }
+
+    private static String tagOf(Json metadata) {
+        return metadata.textAt("uid") + " " + metadata.textAt("resourceVersion");
+    }
+
+    /** A restore keeps the annotations, but gives a new UID. Where no UID was noted, versions that went back show it. */
+    private static boolean isRestored(Json metadata) {
+        Json annotations = metadata.at("annotations");
+        return (annotations.has(OWN_UID) && !annotations.textAt(OWN_UID).equals(metadata.textAt("uid")))
+                || PodProcess.isOlder(metadata.textAt("resourceVersion"), annotations.textAt(PREVIOUS_VERSION));
     }
 
     @Override
     public boolean create(String text) throws IOException {
-        return access.api().create(Resource.LEASES, lease(text, Map.of()));
+        return access.api().create(Resource.LEASES, lease(text, Json.MISSING));
     }
 
     @Override
@@ -87,17 +112,45 @@ final class LeaseRecord implements RecordStore {
         if (tag.length != 2 || tag[0].isEmpty() || tag[1].isEmpty()) {
             throw new IllegalArgumentException("\"" + read.tag() + "\" is not a version that read() has returned");
         }
-        // Without the UID, an update creates a deleted Lease again.
-        Map<String, String> conditions = Map.of("uid", tag[0], "resourceVersion", tag[1]);
-        return access.api().update(Resource.LEASES, name, lease(text, conditions));
+        Json metadata = lastMetadata;
+        if (!tagOf(metadata).equals(read.tag())) {
+            Json lease = access.api().get(Resource.LEASES, name);
+            metadata = lease == null ? Json.MISSING : lease.at("metadata");
+        }
+        return tagOf(metadata).equals(read.tag()) && access.api().update(Resource.LEASES, name, lease(text, metadata));
     }
 
-    private Map<String, ?> lease(String text, Map<String, String> conditions) {
+    /** @param old the metadata of the version that it replaces, if any */
+    private Map<String, ?> lease(String text, Json old) {
+        Map<String, String> annotations = old.at("annotations").texts();
+        annotations.put(RECORD, text);
+        annotations.put(SERVICE, service);
         // An update that changes nothing keeps its version, so a second write of that version would succeed too.
-        String previous = conditions.getOrDefault("resourceVersion", "");
-        Map<String, Object> metadata = new HashMap<>(conditions);
-        metadata.put("name", name);
-        metadata.put("annotations", Map.of(RECORD, text, SERVICE, service, PREVIOUS_VERSION, previous));
+        annotations.put(PREVIOUS_VERSION, old.textAt("resourceVersion"));
+        Map<String, Object> metadata = new HashMap<>(Map.of("name", name, "annotations", annotations));
+        if (old.has("uid")) {
+            annotations.put(OWN_UID, old.textAt("uid"));
+            metadata.put("uid", old.textAt("uid")); // without it, an update creates a deleted Lease again
+            metadata.put("resourceVersion", old.textAt("resourceVersion"));
+            metadata.put("labels", old.at("labels").texts());
+            metadata.put(
+                    "finalizers",
+                    old.at("finalizers").items().stream().map(Json::text).toList());
+            metadata.put(
+                    "ownerReferences",
+                    old.at("ownerReferences").items().stream()
+                            .map(LeaseRecord::owner)
+                            .toList());
+        }
         return Map.of("apiVersion", "coordination.k8s.io/v1", "kind", "Lease", "metadata", metadata);
+    }
+
+    private static Map<String, Object> owner(Json reference) {
+        Map<String, Object> owner = new HashMap<>();
+        reference
+                .texts()
+                .forEach(
+                        (key, value) -> owner.put(key, FLAGS_OF_OWNERS.contains(key) ? Boolean.valueOf(value) : value));
+        return owner;
     }
 }

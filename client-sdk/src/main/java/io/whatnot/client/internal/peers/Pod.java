@@ -1,12 +1,21 @@
 package io.whatnot.client.internal.peers;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A pod, as the API has shown it. Its status can be behind what runs on its machine. */
 record Pod(Json json) {
+    static final String ZONE = "topology.kubernetes.io/zone";
+
+    private static final Pattern SLEEP = Pattern.compile("\\bsleep +([0-9]{1,6})");
+
     String name() {
         return json.textAt("metadata", "name");
     }
@@ -28,9 +37,9 @@ record Pod(Json json) {
         return json.textAt("spec", "nodeName");
     }
 
-    /** Only a label of the pod: reading a Node would need rights in the whole cluster. */
+    /** From Kubernetes 1.35 on, a pod gets this label of its Node. */
     String zone() {
-        return json.textAt("metadata", "labels", "topology.kubernetes.io/zone");
+        return json.textAt("metadata", "labels", ZONE);
     }
 
     /** As {@code kubectl get pods --show-labels} prints them. */
@@ -53,6 +62,32 @@ record Pod(Json json) {
     boolean hasFinished() {
         return (phase().equals("Succeeded") || phase().equals("Failed"))
                 && statuses().noneMatch(status -> status.has("state", "running"));
+    }
+
+    /** The time from SIGTERM to the kill. A hook before the stop uses up the grace period; only its sleep is known. */
+    Optional<Duration> gracePeriod(String container) {
+        String grace = json.textAt("spec", "terminationGracePeriodSeconds");
+        Json hook = specs("containers")
+                .filter(spec -> spec.textAt("name").equals(container))
+                .findFirst()
+                .orElse(Json.MISSING)
+                .at("lifecycle", "preStop");
+        Matcher sleep = SLEEP.matcher(
+                hook.has("sleep")
+                        ? "sleep " + hook.textAt("sleep", "seconds")
+                        : hook.at("exec", "command").items().stream()
+                                .map(Json::text)
+                                .collect(Collectors.joining(" ")));
+        long slept = sleep.find() ? Long.parseLong(sleep.group(1)) : 0;
+        return grace.matches("[0-9]{1,12}")
+                ? Optional.of(Duration.ofSeconds(Math.max(0, Long.parseLong(grace) - slept)))
+                : Optional.empty();
+    }
+
+    /** Whether an update counts it as ready as soon as it runs. The pods of a Job are not updated. */
+    boolean lacksReadinessProbe() {
+        return json.textAt("spec", "restartPolicy").equals("Always")
+                && specs("containers").noneMatch(spec -> spec.has("readinessProbe"));
     }
 
     List<String> containers() {

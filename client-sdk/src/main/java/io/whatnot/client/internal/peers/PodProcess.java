@@ -6,6 +6,7 @@ import io.whatnot.core.platform.Platform.Identity;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,6 +70,11 @@ record PodProcess(String namespace, String pod, String uid, String version, Stri
                 + ranAt.toEpochMilli();
     }
 
+    /** For a process that may have run in another Kubernetes cluster, whose versions mean nothing here. */
+    PodProcess withoutVersion() {
+        return new PodProcess(namespace, pod, uid, "", container, ranAt);
+    }
+
     Fate fate(KubernetesApi api) throws IOException {
         if (!namespace.equals(api.namespace())) {
             return Fate.unknown(
@@ -92,12 +98,11 @@ record PodProcess(String namespace, String pod, String uid, String version, Stri
                     "the kubelet reports that its container " + container + " in the pod " + pod + " has ended");
         }
         return Fate.unknown("its pod " + pod + " is " + (current.isTerminating() ? "Terminating" : current.phase())
-                + ", and the kubelet of " + current.machine() + " has not reported the end of the process."
+                + ", and the kubelet of " + current.machine() + " has not reported the end of the process"
                 + (container.isEmpty()
-                        ? " The pod has several containers: set " + KubernetesOptions.CONTAINER
-                                + " to get that report sooner."
-                        : "")
-                + " If that machine is down for good, run: kubectl delete node " + current.machine());
+                        ? ". The pod has several containers: set " + KubernetesOptions.CONTAINER
+                                + " to get that report sooner"
+                        : ""));
     }
 
     /**
@@ -105,16 +110,11 @@ record PodProcess(String namespace, String pod, String uid, String version, Stri
      * it shows whether the absence is newer than the pod.
      */
     private void checkIsGone(KubernetesApi api) throws IOException {
-        Json list = api.list(
-                Resource.PODS,
-                Map.of(
-                        "fieldSelector",
-                        "metadata.name=" + pod,
-                        "resourceVersion",
-                        version,
-                        "resourceVersionMatch",
-                        "NotOlderThan"),
-                Set.of("metadata", "resourceVersion", "items", "uid"));
+        Map<String, String> query = new HashMap<>(Map.of("fieldSelector", "metadata.name=" + pod));
+        if (!version.isEmpty()) {
+            query.putAll(Map.of("resourceVersion", version, "resourceVersionMatch", "NotOlderThan"));
+        }
+        Json list = api.list(Resource.PODS, query, Set.of("metadata", "resourceVersion", "items", "uid"));
         if (isOlder(list.textAt("metadata", "resourceVersion"), version)
                 || list.at("items").items().stream()
                         .anyMatch(item -> new Pod(item).uid().equals(uid))) {
@@ -123,7 +123,7 @@ record PodProcess(String namespace, String pod, String uid, String version, Stri
     }
 
     /** The versions of kube-apiserver are numbers that grow. Other servers may have other forms. */
-    private static boolean isOlder(String one, String other) {
+    static boolean isOlder(String one, String other) {
         return one.matches("[0-9]{1,30}")
                 && other.matches("[0-9]{1,30}")
                 && new BigInteger(one).compareTo(new BigInteger(other)) < 0;

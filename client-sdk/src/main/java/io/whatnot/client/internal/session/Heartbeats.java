@@ -84,7 +84,9 @@ final class Heartbeats {
     /** Reads the lease clock, which checks for a jump, and compares it with the session's bound. */
     private void look() {
         long leftNanos = session.aliveUntilNanos() - keeper.leaseNanos();
-        if (leftNanos <= 0) {
+        if (leftNanos <= 0 && keeper.isClockInDoubt()) {
+            nextLook.start(SessionKeeper.DOUBT_LOOK_MILLIS);
+        } else if (leftNanos <= 0) {
             onUnproven.run();
         } else {
             nextLook.start(Math.min(LOOK_MILLIS, TimeUnit.NANOSECONDS.toMillis(leftNanos) + 1));

@@ -12,9 +12,9 @@ import java.util.function.LongConsumer;
  *
  * <p>A monotonic clock may stop while the machine is suspended, but cluster time continues and expires this client's
  * leases. The wall clock can be set to any value, so it serves only to detect suspensions. If it gains more than a
- * second on the monotonic clock between two readings, the gain counts as elapsed time. Setting the clock forward by a
- * minute therefore loses leases with less than a minute left. In return, the client never reports a lease as held that
- * expired during the suspension. Backward jumps are ignored.
+ * second on the monotonic clock between two readings, the gain counts as elapsed time. So the client never reports a
+ * lease as held that expired during a suspension. If the clock was only set, the next answer of the cluster proves the
+ * leases again; see {@link #isInDoubt}. Backward jumps are ignored.
  */
 final class LeaseClock {
     /** Clock synchronization makes smaller steps than this. Shorter suspensions are not detected. */
@@ -26,7 +26,10 @@ final class LeaseClock {
     /** The wall clock counts whole milliseconds, so the difference of the two clocks always varies a little. */
     private static final long NOISE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    private record Look(long aheadNanos, long skippedNanos) {}
+    /** The time for a heartbeat after a jump. After a real suspension, holders hear of their loss so much later. */
+    private static final long DOUBT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private record Look(long aheadNanos, long skippedNanos, long doubtedUntilNanos) {}
 
     private final Scheduler scheduler;
     private final InstantSource wallClock;
@@ -42,7 +45,7 @@ final class LeaseClock {
         this.scheduler = scheduler;
         this.wallClock = wallClock;
         this.onJump = onJump;
-        this.last = new AtomicReference<>(new Look(wallNanos() - scheduler.nanoTime(), 0));
+        this.last = new AtomicReference<>(new Look(wallNanos() - scheduler.nanoTime(), 0, scheduler.nanoTime()));
     }
 
     /** Reads both clocks. The result never decreases, and only differences between results are meaningful. */
@@ -59,13 +62,19 @@ final class LeaseClock {
             }
             long jump = ahead - before.aheadNanos;
             long skipped = before.skippedNanos + (jump > JUMP_NANOS_MIN ? jump : 0);
-            if (last.compareAndSet(before, new Look(ahead, skipped))) {
+            long doubtedUntil = jump > JUMP_NANOS_MIN ? monotonic + DOUBT_NANOS : before.doubtedUntilNanos;
+            if (last.compareAndSet(before, new Look(ahead, skipped, doubtedUntil))) {
                 if (Math.abs(jump) > JUMP_NANOS_MIN) {
                     onJump.accept(jump);
                 }
                 return monotonic + skipped;
             }
         }
+    }
+
+    /** Whether a reading has just found a forward jump. Until this is over, only a holder that asks loses its lease. */
+    boolean isInDoubt() {
+        return scheduler.nanoTime() - Objects.requireNonNull(last.get()).doubtedUntilNanos < 0;
     }
 
     private long wallNanos() {

@@ -20,6 +20,7 @@ import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.Secret;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.protocol.ResultCodec;
 import io.whatnot.core.protocol.v1.V1;
@@ -31,6 +32,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -39,6 +41,9 @@ import org.slf4j.Logger;
  * the first command after a session has ended. Guarded by the client lock.
  */
 public final class SessionKeeper {
+    /** How often a deadline is checked while {@linkplain #isClockInDoubt the clock is in doubt}. */
+    public static final long DOUBT_LOOK_MILLIS = 50;
+
     private final Logger log;
     private final ClientContext context;
     private final SessionListener listener;
@@ -63,6 +68,7 @@ public final class SessionKeeper {
     /** New sessions count from here. A new cluster repeats the ids of sessions, but must not repeat those of leases. */
     private long sequenceBase;
 
+    private Consumer<Secret> onOpening = secret -> {};
     private boolean closed;
 
     public SessionKeeper(
@@ -93,6 +99,21 @@ public final class SessionKeeper {
         return current;
     }
 
+    /** Whether the clock has just jumped, so that an answer may yet prove what seems to have run out. Needs no lock. */
+    public boolean isClockInDoubt() {
+        return leaseClock.isInDoubt();
+    }
+
+    /** Tells the listener of each new session. It runs under the lock, and must not block. */
+    public void onOpening(Consumer<Secret> told) {
+        onOpening = told;
+    }
+
+    /** Whether the client tries to open a session, and has none. */
+    public boolean awaitsSession() {
+        return current != null && heartbeats == null;
+    }
+
     public boolean isClosed() {
         return closed;
     }
@@ -107,9 +128,14 @@ public final class SessionKeeper {
             return "there is no session yet: " + sender.lastHeard();
         }
         long leftNanos = session.aliveUntilNanos() - leaseNanos();
-        return leftNanos < TimeUnit.MILLISECONDS.toNanos(heartbeats.periodMillis())
-                ? "no node confirms session " + session.id() + ": " + sender.lastHeard()
-                : null;
+        if (leftNanos < TimeUnit.MILLISECONDS.toNanos(heartbeats.periodMillis())) {
+            return "no node confirms session " + session.id() + ": " + sender.lastHeard();
+        }
+        long recoveryMillis = sender.recoveryLeftMillis();
+        return recoveryMillis == 0
+                ? null
+                : "the cluster has lost its memory, and grants no new locks for another "
+                        + ReadableDuration.ofMillis(recoveryMillis);
     }
 
     // ---- commands
@@ -162,6 +188,7 @@ public final class SessionKeeper {
         }
         ClientSession session = new ClientSession(context, sender, sequenceBase, this::attachAnswered);
         current = session;
+        onOpening.accept(session.secret);
         ClientOptions options = context.options();
         sendUnnumbered(
                 session,

@@ -40,15 +40,21 @@ final class ListenerSubscription implements WatchSubscription, WatchSink {
                 context.lock(),
                 watches.listeners,
                 new Revision(first.floor()));
-        long millis = context.options().requestMillis();
+        long millis = context.requestMillis();
         List<String> endpoints = watches.view.endpoints();
         Timer timer = context.scheduler()
                 .schedule(
                         millis,
                         () -> started.completeExceptionally(unavailable("no node has started " + description
-                                + " within " + ReadableDuration.ofMillis(millis) + "; the client keeps trying at "
-                                + String.join(", ", endpoints))));
+                                + " within " + ReadableDuration.ofMillis(millis) + "; " + whyNot(endpoints))));
         started.whenComplete((at, failure) -> timer.cancel());
+    }
+
+    private String whyNot(List<String> endpoints) {
+        String waitsFor = context.start().waitsFor();
+        return waitsFor.isEmpty()
+                ? "the client keeps trying at " + String.join(", ", endpoints)
+                : "this instance has no cluster: " + waitsFor;
     }
 
     private static WhatnotException unavailable(String message) {

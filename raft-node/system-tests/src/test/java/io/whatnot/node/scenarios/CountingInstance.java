@@ -34,11 +34,9 @@ public final class CountingInstance {
         this.whatnot = whatnot;
     }
 
-    /** The arguments are the platform, and for DNS the name with its port, and trustAfter in seconds. */
+    /** The arguments are the DNS name with its port, and trustAfter in seconds. */
     public static void main(String[] arguments) {
-        Peers peers = arguments[0].equals("dns")
-                ? Peers.dns(arguments[1]).trustAfter(Duration.ofSeconds(Long.parseLong(arguments[2])))
-                : Peers.kubernetes("app=shop");
+        Peers peers = Peers.dns(arguments[0]).trustAfter(Duration.ofSeconds(Long.parseLong(arguments[1])));
         CountingInstance instance = new CountingInstance(NamespaceManager.elastic("shop", peers));
         Thread worker = Thread.currentThread();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> instance.stop(worker)));
