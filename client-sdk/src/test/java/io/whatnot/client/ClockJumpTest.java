@@ -36,13 +36,24 @@ final class ClockJumpTest {
     }
 
     @Test
+    void aLeaseThatTheClusterConfirmsSurvivesAStepOfTheClock() {
+        LeaseContext lease = ns.lease("/x").acquireAsync().join();
+        LeaseContext withTtl =
+                ns.lease("/y").ttl(Duration.ofSeconds(5)).acquireAsync().join();
+        cluster.clock.setWallClockOn(7_200_000);
+        cluster.clock.passMillis(2_000);
+        assertThat(lease.isHeld()).isTrue();
+        assertThat(withTtl.isHeld()).isTrue();
+    }
+
+    @Test
     void itIsNoticedAndToldThoughNobodyAsks() {
         LeaseContext lease = ns.lease("/x").acquireAsync().join();
+        a.every(FakeCall.of(SessionCommand.Heartbeat.class), FakeCall.requestLost());
         cluster.clock.setWallClockOn(600_000);
-        cluster.clock.passMillis(500);
+        cluster.clock.passMillis(1_500);
         assertThat(lease.lost()).isCompletedWithValue(LossReason.UNPROVEN);
         cluster.clock.passMillis(100);
-        assertThat(heartbeats()).as("of the session that was given up").isZero();
         assertThat(cluster.state().sessions().count()).as("it is closed").isZero();
     }
 
@@ -143,8 +154,9 @@ final class ClockJumpTest {
         LeaseContext session = ns.lease("/x").acquireAsync().join();
         LeaseContext ttl =
                 ns.lease("/y").ttl(Duration.ofSeconds(2)).acquireAsync().join();
+        a.every(FakeCall.anything(), FakeCall.requestLost());
         cluster.clock.setWallClockOn(3_000);
-        cluster.clock.passMillis(500);
+        cluster.clock.passMillis(1_600);
         assertThat(ttl.lost()).isCompletedWithValue(LossReason.EXPIRED);
         assertThat(ttl.isHeld()).isFalse();
         assertThat(session.isHeld()).isTrue();

@@ -205,6 +205,7 @@ public final class WhatnotNode implements AutoCloseable {
             throw interrupted(null); // the JDK would fail every file access, which looks like a full disk
         }
         checkSurroundings(config);
+        warnOfTooFewDescriptors(config); // an elastic instance has only the other instances as clients
         WhatnotNode node;
         try {
             node = new WhatnotNode(
@@ -267,7 +268,6 @@ public final class WhatnotNode implements AutoCloseable {
     /** Refuses settings whose libraries are missing, and warns of those that don't fit the process or the network. */
     static void checkSurroundings(NodeConfig config) {
         OptionalLibraries.require(config, WhatnotNode.class.getClassLoader());
-        warnOfTooFewDescriptors(config);
         warnOfTooSmallHeap(config);
         warnOfStrangers(config);
     }

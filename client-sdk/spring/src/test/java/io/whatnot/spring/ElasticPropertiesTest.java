@@ -2,6 +2,8 @@ package io.whatnot.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Peers;
@@ -11,11 +13,13 @@ import io.whatnot.core.wire.ClusterSecret;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
@@ -23,10 +27,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.core.env.MapPropertySource;
 
 /** An application whose instances are the cluster. */
@@ -47,6 +58,7 @@ final class ElasticPropertiesTest {
             peers.dns=localhost:7400 cluster=                        | whatnot.cluster is not set
             peers.dns=localhost:7400 address=shop                    | whatnot.address can't be used
             peers.dns=localhost:7400 address=127.0.0.1:1 secret=open | the secret
+            peers.dns=localhost:7400 address=127.0.0.1:1 settings.leaveMillis=soon | setting leaveMillis is "soon"
             endpoints=127.0.0.1:1 secret=open                        | whatnot.secret can't be used
             """)
     void aWrongPropertyIsNamed(String properties, String problem) {
@@ -133,6 +145,65 @@ final class ElasticPropertiesTest {
                 });
     }
 
+    @Test
+    void onALaptopTheProductionPropertiesNameTheLineToAdd() {
+        application
+                .withBean(Peers.class, () -> Peers.kubernetes("app=shop").serviceAccount(Path.of("no-such-folder")))
+                .run(context -> assertThat(context.getStartupFailure())
+                        .hasStackTraceContaining("add the line whatnot.endpoints=local"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"spring.context.exit, true", "spring.context.checkpoint, false"})
+    void aTrainingRunJoinsNothingAndACheckpointIsRefused(String property, boolean starts) {
+        // Spring reads these once for itself, so this process does not end.
+        new DefaultLifecycleProcessor();
+        application
+                .withPropertyValues("whatnot.peers.kubernetes=app=shop")
+                .withSystemProperties(property + "=onRefresh")
+                .run(context -> {
+                    if (starts) {
+                        assertThat(context.getBean(NamespaceManager.class).copies())
+                                .isEmpty();
+                    } else {
+                        assertThat(context.getStartupFailure()).hasStackTraceContaining("part of a checkpoint");
+                    }
+                });
+    }
+
+    @Test
+    void anInstanceStartsWithALazyApplicationAndIsReadyWhenItHasItsCluster() throws IOException {
+        CountDownLatch platformIsUp = new CountDownLatch(1);
+        Alone peers = new Alone(freeEndpoint(), platformIsUp);
+        application
+                .withConfiguration(AutoConfigurations.of(ApplicationAvailabilityAutoConfiguration.class))
+                .withInitializer(context ->
+                        context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+                .withBean(Peers.class, () -> peers)
+                .run(context -> {
+                    assertThat(context.getBeanFactory().containsSingleton("whatnot"))
+                            .isTrue();
+                    ApplicationAvailability probes = context.getBean(ApplicationAvailability.class);
+                    AvailabilityChangeEvent.publish(context, LivenessState.CORRECT);
+                    AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+                    assertThat(probes.getReadinessState()).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
+                    assertThat(probes.getLivenessState()).isEqualTo(LivenessState.CORRECT);
+                    assertThat(WhatnotAutoConfigurationTest.healthOf(context))
+                            .contains("notReady=it has no cluster yet");
+
+                    platformIsUp.countDown();
+                    while (probes.getReadinessState() != ReadinessState.ACCEPTING_TRAFFIC) {
+                        Thread.sleep(20);
+                    }
+                    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+                    context.getBean(MeterBinder.class).bindTo(registry);
+                    assertThat(registry.get("whatnot.copies").gauge().value()).isOne();
+
+                    AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);
+                    assertThat(probes.getReadinessState()).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
+                });
+    }
+
     private static String freeEndpoint() throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         for (int tries = 1; ; tries++) {
@@ -153,10 +224,16 @@ final class ElasticPropertiesTest {
     private static final class Alone implements Peers, Platform.RecordStore {
         private final String endpoint;
         private Optional<Version> record = Optional.empty();
+        private final CountDownLatch isUp;
         private int versions;
 
         Alone(String endpoint) {
+            this(endpoint, new CountDownLatch(0));
+        }
+
+        Alone(String endpoint, CountDownLatch isUp) {
             this.endpoint = endpoint;
+            this.isUp = isUp;
         }
 
         @Override
@@ -170,7 +247,10 @@ final class ElasticPropertiesTest {
         }
 
         @Override
-        public List<String> endpoints() {
+        public List<String> endpoints() throws IOException {
+            if (isUp.getCount() > 0) {
+                throw new IOException("the platform is down");
+            }
             return List.of(endpoint);
         }
 

@@ -1,6 +1,5 @@
 package io.whatnot.client.internal;
 
-import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.client.Access;
 import io.whatnot.client.Accuracy;
 import io.whatnot.client.Admin;
@@ -33,6 +32,7 @@ import io.whatnot.core.embedded.ElasticNode.Condition;
 import io.whatnot.core.model.NamespaceCommand;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
+import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.Wire;
 import java.time.Duration;

@@ -311,7 +311,7 @@ final class Steward {
         underWay = step;
         CompletableFuture.completedFuture(step).thenCompose(this::execute).whenComplete((done, failure) -> {
             underWay = null;
-            if (failure == null && step.kind() == Plan.Kind.ADD_LEARNER) {
+            if (failure == null && (step.kind() == Plan.Kind.ADD_LEARNER || step.kind() == Plan.Kind.HAND_OVER)) {
                 LOG.debug("{} {}", step.member(), done);
             } else if (failure == null) {
                 LOG.info("{} {}: {}.", step.member(), done, step.reason());

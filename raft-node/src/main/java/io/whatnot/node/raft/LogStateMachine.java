@@ -228,6 +228,15 @@ final class LogStateMachine extends StateMachineAdapter {
         lead(term, reforming);
     }
 
+    /** Where members come and go all the time, only a change that a time-out has caused is worth a line. */
+    private void logChange(String text, Status cause) {
+        if (rules.areChangesRoutine() && cause.getRaftError() != RaftError.ERAFTTIMEDOUT) {
+            LOG.debug("{}", text);
+        } else {
+            LOG.info("{}", text);
+        }
+    }
+
     private void adviseIfLeadersChangeOften(long term) {
         String advice = changes.leaderIn(term, System.nanoTime());
         if (advice != null) {
@@ -238,7 +247,7 @@ final class LogStateMachine extends StateMachineAdapter {
     @Override
     public void onLeaderStop(Status status) {
         notices.forget();
-        LOG.info("This node is no longer the leader: {}.", LeadershipReasons.ofLeader(status));
+        logChange("This node is no longer the leader: " + LeadershipReasons.ofLeader(status) + ".", status);
         follow(null);
     }
 
@@ -252,10 +261,9 @@ final class LogStateMachine extends StateMachineAdapter {
 
     @Override
     public void onStopFollowing(LeaderChangeContext context) {
-        LOG.info(
-                "No longer following {}: {}.",
-                describe(context.getLeaderId()),
-                LeadershipReasons.ofFollower(context.getStatus(), rules.voters().contains(rules.self())));
+        String why =
+                LeadershipReasons.ofFollower(context.getStatus(), rules.voters().contains(rules.self()));
+        logChange("No longer following " + describe(context.getLeaderId()) + ": " + why + ".", context.getStatus());
         follow(null);
     }
 
@@ -269,7 +277,7 @@ final class LogStateMachine extends StateMachineAdapter {
         if (!voters.equals(loggedVoters) && voters.equals(rules.configuration().voters())) {
             loggedVoters = voters;
             changes.votersChanged();
-            LOG.info("The voters are {}.", voters.stream().map(rules::describe).toList());
+            logChange("The voters are " + voters.stream().map(rules::describe).toList() + ".", Status.OK());
         }
     }
 

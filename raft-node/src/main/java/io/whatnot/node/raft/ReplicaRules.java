@@ -49,6 +49,11 @@ public interface ReplicaRules extends Voter, VoteInterceptor {
     /** Whether this member, if it leads, may answer for the cluster. If it must begin an epoch, that comes first. */
     boolean serves(State state);
 
+    /** Whether members and leaders change in each update of an application. */
+    default boolean areChangesRoutine() {
+        return false;
+    }
+
     /** Whether a read index holds that JRaft has just confirmed on this leader. */
     default boolean trustsReadIndex(Node leader) {
         return true;

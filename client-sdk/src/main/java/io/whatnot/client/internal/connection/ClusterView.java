@@ -276,6 +276,10 @@ public final class ClusterView {
         return isOwnInstance(endpoint) && (!onlyShowsTheWay(node(endpoint)) || good().isEmpty());
     }
 
+    boolean hasOwnInstance() {
+        return ownInstance != null;
+    }
+
     private boolean isOwnInstance(String endpoint) {
         return endpoint.equals(ownInstance);
     }

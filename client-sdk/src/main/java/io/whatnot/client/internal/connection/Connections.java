@@ -217,7 +217,11 @@ final class Connections {
             dismiss(old);
         }
         if (lastEndpoint != null && !lastEndpoint.equals(now.endpoint)) {
-            log.info("now at {} ({})", now.endpoint, reason);
+            if (view.hasOwnInstance()) { // its members change with each update
+                log.debug("now at {} ({})", now.endpoint, reason);
+            } else {
+                log.info("now at {} ({})", now.endpoint, reason);
+            }
         }
         lastEndpoint = now.endpoint;
         listener.connected();

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.concurrent.ThreadLocalRandom;
 
 /** Spares an API server that is overloaded or failing: after such an answer, this process sends it nothing for a while. */
 final class ApiPause {
@@ -35,8 +34,8 @@ final class ApiPause {
         long askedSeconds = retryAfter.matches("[0-9]{1,9}") ? Long.parseLong(retryAfter) : 0;
         long millis = Math.max(nextMillis, 1_000 * Math.min(askedSeconds, ASKED_SECONDS_MAX));
         from = clock.instant();
-        // Many pods fail at the same moment, and must not return at the same moment.
-        until = from.plus(Duration.ofMillis(millis + ThreadLocalRandom.current().nextLong(millis / 2)));
+        // Many pods fail at the same moment, and must not return at the same moment. The microseconds differ.
+        until = from.plus(Duration.ofMillis(millis + Math.floorMod(from.getNano() / 1_000, millis / 2)));
         nextMillis = Math.min(2 * nextMillis, GROWN_MILLIS_MAX);
         reason = why;
     }

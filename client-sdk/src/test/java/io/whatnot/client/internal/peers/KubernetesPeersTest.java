@@ -24,11 +24,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The instance under test is in the pod "me". It asks for the fate of a process in "other". */
 final class KubernetesPeersTest {
@@ -152,7 +156,8 @@ final class KubernetesPeersTest {
     void aPodThatIsGoneOrReplacedProvesTheEnd() throws IOException {
         Identity other = other(ONE_CONTAINER, running(20));
         assertThat(peers().fateOf(other).hasEnded()).isFalse();
-        assertThat(peers().fateOf(other).reason()).contains("other is Running", "kubectl delete node machine-1");
+        assertThat(peers().fateOf(other).reason()).contains("other is Running").doesNotContain("delete");
+        assertThat(peers().remedyFor(other)).contains("switched off", "kubectl delete node machine-1");
         list(100);
         show("other", "uid-next", ONE_CONTAINER, "Running", running(20));
         assertThat(peers().fateOf(other)).isEqualTo(Fate.ended("its pod other is gone, and a new pod has that name"));
@@ -296,12 +301,101 @@ final class KubernetesPeersTest {
     }
 
     @Test
-    void aWriteWhoseAnswerIsLostIsNotRepeated() {
+    void aWriteWhoseAnswerIsLostIsNotRepeated() throws IOException {
+        showLease("", "");
         api.on("POST leases", HttpExchange::close);
         api.on("PUT " + LEASE, HttpExchange::close);
         assertThatIOException().isThrownBy(() -> record().create("a"));
         assertThatIOException().isThrownBy(() -> record().replace(new Version("a", "u 7"), "b"));
-        assertThat(api.requests).hasSize(2);
+        assertThat(api.requests)
+                .filteredOn(request -> !request.line().startsWith("GET"))
+                .hasSize(2);
+    }
+
+    private void showLease(String metadata, String annotations) {
+        api.answer(
+                "GET " + LEASE,
+                200,
+                "{'kind': 'Lease', 'metadata': {'name': 'whatnot-shop', 'uid': 'u', 'resourceVersion': '7', " + metadata
+                        + " 'annotations': {" + annotations + " 'whatnot.io/record': 'with uid-other',"
+                        + " 'whatnot.io/service': '" + peers().service() + "'}}}");
+    }
+
+    @Test
+    void aWriteKeepsWhatOthersHaveAddedToTheLease() throws IOException {
+        showLease(
+                "'labels': {'backup': 'no'}, 'finalizers': ['keep'], 'ownerReferences': [{'uid': 'o', 'controller': true}],",
+                "'note': 'ours',");
+        api.answer("PUT " + LEASE, 200, "{'kind': 'Lease'}");
+        RecordStore record = record();
+        assertThat(record.replace(record.read().orElseThrow(), "b")).isTrue();
+        assertThat(api.last().body().replace('"', '\''))
+                .contains("'labels':{'backup':'no'}", "'finalizers':['keep']", "'controller':true", "'note':'ours'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'whatnot.io/uid': 'of-the-backup',", "'whatnot.io/previous-version': '60',"})
+    void theVersionsInARestoredRecordAreNotCompared(String annotation) throws IOException {
+        Identity other = other(ONE_CONTAINER, running(20));
+        api.forget("GET pods/other");
+        list(9);
+        Peers peers = peers();
+        showLease("", "'whatnot.io/uid': 'u', 'whatnot.io/previous-version': '6',");
+        peers.recordOf("shop").orElseThrow().read();
+        assertThatIOException().isThrownBy(() -> peers.fateOf(other)).withMessageContaining("is stale");
+
+        showLease("", annotation);
+        peers.recordOf("shop").orElseThrow().read();
+        assertThat(peers.fateOf(other).hasEnded()).isTrue();
+    }
+
+    @Test
+    void anOverloadedApiIsSparedForAsLongAsItAsks() throws IOException {
+        AtomicReference<Instant> now = new AtomicReference<>(time(30));
+        clock = now::get;
+        Peers peers = peers();
+        api.on("GET pods", exchange -> {
+            exchange.getResponseHeaders().add("Retry-After", "10");
+            exchange.sendResponseHeaders(429, -1);
+            exchange.close();
+        });
+        assertThatIOException().isThrownBy(peers::endpoints).withMessageContaining("429");
+        list(100, listed("me", "10.0.0.1"));
+        now.set(time(39));
+        assertThatIOException().isThrownBy(peers::endpoints).withMessageContaining("429");
+        assertThat(api.requests).hasSize(1);
+
+        now.set(time(46));
+        assertThat(peers.endpoints()).hasSize(1);
+    }
+
+    @Test
+    void theZoneIsThatOfTheNodeIfItMayBeRead() throws IOException {
+        api.answer(
+                "GET pods/me",
+                200,
+                "{'kind': 'Pod', 'metadata': {'name': 'me', 'uid': 'uid-me'}, 'spec': {'nodeName': 'machine-1'}}");
+        api.fail("GET /api/v1/nodes/machine-1", 403, "Forbidden", "no");
+        assertThat(peers().identify().zone()).isEmpty();
+        api.answer(
+                "GET /api/v1/nodes/machine-1",
+                200,
+                "{'kind': 'Node', 'metadata': {'name': 'machine-1', 'uid': 'n', 'labels': {'topology.kubernetes.io/zone': 'b'}}}");
+        assertThat(peers().identify().zone()).isEqualTo("b");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            'readinessProbe': {'periodSeconds': 2}                                     | 45 | 0
+            'lifecycle': {'preStop': {'sleep': {'seconds': 10}}}                       | 35 | 1
+            'lifecycle': {'preStop': {'exec': {'command': ['sh', '-c', 'sleep 50']}}}  | 0  | 1
+            """)
+    void readsTheGracePeriodAndMissesAProbe(String ofContainer, int seconds, int warnings) throws IOException {
+        String spec = "'restartPolicy': 'Always', 'terminationGracePeriodSeconds': 45, 'containers': [{'name': 'app', "
+                + ofContainer + "}]";
+        show("me", "uid-me", spec, "Running", running(10));
+        assertThat(peers().replacement().gracePeriod()).contains(Duration.ofSeconds(seconds));
+        assertThat(peers().replacement().warnings()).hasSize(warnings).allMatch(it -> it.contains("readiness probe"));
     }
 
     @Test
@@ -347,7 +441,9 @@ final class KubernetesPeersTest {
                 .isThrownBy(peers()::ownEndpoint)
                 .withMessageContainingAll("token", "automountServiceAccountToken");
         variables.remove("WHATNOT_KUBERNETES_API");
-        assertThatIOException().isThrownBy(peers()::ownEndpoint).withMessageContainingAll("needs a pod", "Peers.dns");
+        assertThatIOException()
+                .isThrownBy(peers()::ownEndpoint)
+                .withMessageContainingAll("needs a pod", "NamespaceManager.local()");
     }
 
     @Test

@@ -65,6 +65,11 @@ final class GenerationRules implements ReplicaRules {
     }
 
     @Override
+    public boolean areChangesRoutine() {
+        return true;
+    }
+
+    @Override
     public long term() {
         return store.metadata().getTerm();
     }

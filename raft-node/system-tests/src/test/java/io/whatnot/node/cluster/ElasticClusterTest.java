@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -93,6 +94,32 @@ final class ElasticClusterTest {
             stop(running.keySet().iterator().next());
         }
         assertThat(count(running.values().iterator().next())).isEqualTo(++expected);
+    }
+
+    @Test
+    @Tag("slow")
+    void requestsWaitForAFoundingByTimingAndHealthReportsItsRecovery() throws Exception {
+        String endpoint = FreePorts.pairs(1).get(0);
+        platform.trustedAfter = Optional.of(Duration.ofSeconds(4));
+        platform.endpoints.addAll(FreePorts.pairs(1)); // an instance that keeps crashing
+        String second = FreePorts.pairs(1).get(0);
+        for (String each : List.of(endpoint, second)) {
+            running.put(
+                    each,
+                    NamespaceManager.builder()
+                            .cluster("shop")
+                            .requestTimeout(Duration.ofSeconds(2))
+                            .withPeers(platform.addWithoutRecord(each))
+                            .build());
+        }
+        NamespaceManager first = Objects.requireNonNull(running.get(endpoint));
+        assertThat(first.readiness().problem().orElseThrow()).contains("no cluster yet");
+
+        first.namespace("app").cache("/config", Value::text).close();
+        await().atMost(PATIENCE).until(() -> first.health().problem().orElse("").contains("has lost its memory"));
+        await().atMost(PATIENCE)
+                .until(() -> first.readiness().isReady() && first.health().isHealthy());
+        platform.endpoints.retainAll(running.keySet()); // or the last voter would wait for it
     }
 
     @Test

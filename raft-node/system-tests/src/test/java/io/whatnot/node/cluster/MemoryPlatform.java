@@ -2,6 +2,7 @@ package io.whatnot.node.cluster;
 
 import io.whatnot.client.Peers;
 import io.whatnot.core.platform.Platform;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -10,6 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class MemoryPlatform implements Platform.RecordStore {
     final List<String> endpoints = new CopyOnWriteArrayList<>();
     volatile boolean provesAllDeaths;
+    volatile Optional<Duration> trustedAfter = Optional.empty();
     private Optional<Version> record = Optional.empty();
     private int writes;
 
@@ -39,6 +41,11 @@ final class MemoryPlatform implements Platform.RecordStore {
             @Override
             public List<String> endpoints() {
                 return List.copyOf(endpoints);
+            }
+
+            @Override
+            public Optional<Duration> trustedAfter() {
+                return trustedAfter;
             }
 
             @Override

@@ -161,6 +161,10 @@ public final class NodeProcess implements AutoCloseable {
         await().atMost(Duration.ofSeconds(5)).until(() -> state() == 'T');
     }
 
+    public long pid() {
+        return process.pid();
+    }
+
     /** SIGCONT. */
     public void resume() throws IOException, InterruptedException {
         signal("CONT");

@@ -22,6 +22,10 @@ enum ElasticFault {
     PAUSE_LEADER(Group.PAUSE, 2, (round, random) -> new Outages(round, random).pauseLeader()),
     PAUSE_ANY(Group.PAUSE, 2, (round, random) -> new Outages(round, random).pauseAny()),
     PAUSE_MAJORITY(Group.PAUSE, 1, (round, random) -> new Outages(round, random).pauseMajority()),
+    STARVE_ANY(Group.HOST, 2, (round, random) -> new Hardships(round, random).starveAny()),
+    STARVE_ALL(Group.HOST, 1, (round, random) -> new Hardships(round, random).starveAll()),
+    SLOW_NEWCOMERS(Group.HOST, 2, (round, random) -> new Hardships(round, random).slowNewcomers()),
+    FULL_HEAP(Group.HOST, 3, (round, random) -> new Hardships(round, random).fullHeap()),
     HALVES(Group.PARTITION, 3, (round, random) -> new Partitions(round, random).halves()),
     LEADER_ALONE(Group.PARTITION, 3, (round, random) -> new Partitions(round, random).leaderAlone()),
     ONE_WAY(Group.PARTITION, 2, (round, random) -> new Partitions(round, random).oneWay()),
@@ -38,6 +42,8 @@ enum ElasticFault {
         SCALE,
         KILL,
         PAUSE,
+        /** The application or its machine leaves little for the instance. */
+        HOST,
         PARTITION,
         PLATFORM,
         /** Outside of what is promised, and so never a default. */

@@ -2,6 +2,7 @@ package io.whatnot.node.faults;
 
 import io.whatnot.node.cluster.NodeProcess;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.core.ConditionTimeoutException;
@@ -74,6 +75,33 @@ final class FaultyInstance {
         } catch (IOException | AssertionError | ConditionTimeoutException e) {
             if (!isDoomed()) {
                 throw new IllegalStateException(name + " takes no signal", e);
+            }
+        }
+    }
+
+    /** Signals all at the same moment. Some may have ended. */
+    static void signal(List<FaultyInstance> instances, String signal) throws InterruptedException {
+        List<String> command = new ArrayList<>(List.of("kill", "-" + signal));
+        instances.stream()
+                .filter(instance -> instance.process.isAlive())
+                .forEach(instance -> command.add(Long.toString(instance.process.pid())));
+        try {
+            new ProcessBuilder(command)
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start()
+                    .waitFor();
+        } catch (IOException e) {
+            throw new IllegalStateException("kill can't be run", e);
+        }
+    }
+
+    /** Writes a line to its input, unless another fault has ended the process. */
+    void tell(String line) {
+        try {
+            process.tell(line);
+        } catch (IOException e) {
+            if (!isDoomed()) {
+                throw new IllegalStateException(name + " takes no input", e);
             }
         }
     }

@@ -18,7 +18,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * An instance of a service. It takes leases through its own manager, and records that like a client. On SIGTERM it
- * closes the manager. At {@code stop} on its standard input it takes no more leases, and it ends with that input.
+ * closes the manager. At {@code stop} on its standard input it takes no more leases, and it ends with that input. It
+ * also obeys {@link Ballast}.
  */
 final class InstanceProcess {
     static final String STARTED = "the instance has started";
@@ -54,8 +55,10 @@ final class InstanceProcess {
         System.out.println(STARTED);
         work.start();
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        while (in.readLine() != null) {
-            client.stop();
+        for (String line = in.readLine(); line != null; line = in.readLine()) {
+            if (!Ballast.obeys(line)) {
+                client.stop();
+            }
         }
         Runtime.getRuntime().halt(3); // nobody is there any more
     }

@@ -120,6 +120,18 @@ public final class KubernetesCheck {
         System.out.println("A server that is behind the process's pod proves nothing.");
         Identity fromTheFuture = new Identity(c.sandbox(), c.evidence().replace("version=", "version=99999"), "", "");
         assertThatIOException().isThrownBy(() -> hasEnded(fromTheFuture)).withMessageContaining("is stale");
+
+        System.out.println("It does if the record was restored from a backup. A write keeps the record's labels.");
+        Peers restored = in("a");
+        RecordStore record = restored.recordOf("restored").orElseThrow();
+        record.create("");
+        shell("kubectl label lease whatnot-restored backup=no");
+        assertThat(record.replace(record.read().orElseThrow(), c.sandbox())).isTrue();
+        shell(
+                "kubectl get lease --selector backup=no --output yaml | grep -vE '^ *(uid|resourceVersion):' >$work/backup;"
+                        + " kubectl delete lease whatnot-restored; kubectl create --filename $work/backup");
+        assertThat(record.read()).isPresent();
+        assertThat(restored.fateOf(fromTheFuture).hasEnded()).isTrue();
     }
 
     private void mistakes() throws Exception {
