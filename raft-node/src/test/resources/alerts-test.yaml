@@ -67,3 +67,18 @@ tests:
         eval_time: 1m
         exp_samples:
           - {labels: 'ALERTS{alertname="WhatnotCertificateExpiresSoon", alertstate="firing", instance="n1", severity="warning"}', value: 1}
+
+  - name: only an elastic cluster that has had one copy for a minute is a warning
+    interval: 1m
+    input_series:
+      - {series: 'whatnot_leader{instance="n1"}', values: 1x3}
+      - {series: 'whatnot_copies{job="whatnot", instance="n1"}', values: 0x3}
+      - {series: 'whatnot_copies{job="shop", instance="a"}', values: 3 1 1 1}
+      - {series: 'whatnot_copies{job="cart", instance="cut-off"}', values: 1x3}
+      - {series: 'whatnot_copies{job="cart", instance="b"}', values: 2x3}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 1m, exp_samples: []}
+      - expr: ALERTS
+        eval_time: 3m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="WhatnotHasOneCopy", alertstate="firing", job="shop", severity="warning"}', value: 1}

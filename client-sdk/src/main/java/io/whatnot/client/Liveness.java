@@ -8,7 +8,7 @@ import java.util.Optional;
  * @param problem why only a restart helps; empty if none is needed
  */
 public record Liveness(Optional<String> problem) {
-    /** False only if the node in this process can't heal itself. No outage of the cluster makes it false. */
+    /** False only if the node in this process can't heal itself. An outage of the cluster alone never makes it false. */
     public boolean isLive() {
         return problem.isEmpty();
     }

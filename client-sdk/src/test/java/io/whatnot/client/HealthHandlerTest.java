@@ -70,6 +70,11 @@ final class HealthHandlerTest {
             await().untilAsserted(() ->
                     assertThat(ask("GET", "/unreachable").body()).contains("\"problem\":", "127.0.0.1:1"));
             assertThat(ask("GET", "/unreachable").statusCode()).isEqualTo(503);
+
+            server.createContext("/ready", HealthHandler.readiness(unreachable));
+            server.createContext("/live", HealthHandler.liveness(unreachable));
+            assertThat(ask("GET", "/ready").statusCode()).isEqualTo(200);
+            assertThat(ask("GET", "/live").statusCode()).isEqualTo(200);
         }
     }
 

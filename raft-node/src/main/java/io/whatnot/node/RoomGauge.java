@@ -3,6 +3,9 @@ package io.whatnot.node;
 import io.whatnot.node.raft.HeapGauge;
 import io.whatnot.node.raft.elastic.Room;
 import java.io.File;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
 import java.lang.ref.SoftReference;
 import java.nio.file.Path;
 
@@ -33,11 +36,19 @@ final class RoomGauge {
 
     Room measure() {
         if (canary.get() == null) {
-            exhaustions++;
+            exhaustions += wasEverFull() ? 1 : 0;
             canary = new SoftReference<>(new Object());
         }
         // A size of 0 means that the file system does not say.
         return of(HeapGauge.usedPercent(), folder.getTotalSpace() == 0 ? Long.MAX_VALUE : folder.getUsableSpace());
+    }
+
+    /** Two collections in a row after a long calm can clear the canary too. */
+    private static boolean wasEverFull() {
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
+                .map(MemoryPoolMXBean::getPeakUsage)
+                .anyMatch(peak -> peak != null && peak.getUsed() >= peak.getMax() / 100 * RELIEVED_PERCENT);
     }
 
     Room of(int heapPercent, long freeDiskBytes) {

@@ -66,12 +66,13 @@ final class Deaths {
     void heard(Report report) {
         Secret session = report.session();
         long process = report.run().process();
+        if (session == null || report.run().identity().equals(Platform.Identity.UNKNOWN)) {
+            return;
+        }
         if (holders.remove(process) == null) {
             holders.values().removeIf(holder -> loop.now() - holder.heardAt > REMEMBER_MILLIS);
         }
-        if (session != null
-                && !report.run().identity().equals(Platform.Identity.UNKNOWN)
-                && holders.size() < Roster.INSTANCES_MAX) {
+        if (holders.size() < Roster.INSTANCES_MAX) {
             holders.put(process, new Holder(report.run(), session));
         }
     }

@@ -113,6 +113,9 @@ final class Plan {
      * leader that stays has each change itself.
      */
     boolean pausesWrites() {
+        if (!own.isLeaving()) {
+            return false;
+        }
         long certainToStay =
                 staying.stream().filter(voter -> roster.of(voter).isPresent()).count();
         boolean hasSuccessor = lineup.members().stream()
@@ -121,7 +124,7 @@ final class Plan {
                 || roster.all()
                         .filter(entry -> entry.keepsData() && entry.wasHeardWithin(SUCCESSOR_SILENT_MILLIS))
                         .anyMatch(entry -> !entry.report().isLeaving() && !ended.contains(entry.id()));
-        return own.isLeaving() && 2 * certainToStay < lineup.voters().size() && hasSuccessor;
+        return 2 * certainToStay < lineup.voters().size() && hasSuccessor;
     }
 
     /** One of three stays until it has a successor or is certainly gone, because it may come back. */

@@ -376,6 +376,9 @@ final class Self {
                         + " in {} s",
                 why,
                 REST_MILLIS / 1_000);
+        if (seat != null) {
+            seat.distrustThreads();
+        }
         failedAt = loop.now();
         failure = "its node has stopped: " + why;
         drop("its node has stopped");

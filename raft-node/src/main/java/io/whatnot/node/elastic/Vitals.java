@@ -16,6 +16,8 @@ final class Vitals {
     /** A new instance that has a leader has the data by then, unless something is wrong. */
     private static final long QUIET_MILLIS = 30_000;
 
+    private static final long HUNG_MILLIS = 60_000;
+
     private final Loop loop;
     private final Self self;
     private final Host host;
@@ -30,9 +32,10 @@ final class Vitals {
     private volatile Condition condition = new Condition("it has no cluster yet", "", "", 0);
     private @Nullable Long firstAnswerAt;
     private int leadersCopies;
-    private boolean isStopped;
+    private volatile long lookedAt;
+    private volatile boolean isStopped;
 
-    /** @param changed runs when the seat was replaced */
+    /** @param changed runs when the replica was stopped */
     Vitals(Loop loop, Self self, Host host, Trouble waiting, Supplier<Optional<Steward>> steward, Runnable changed) {
         this.loop = loop;
         this.self = self;
@@ -51,9 +54,12 @@ final class Vitals {
         isClientCutOff = isCutOff;
     }
 
-    /** For any thread. */
+    /** For any thread, so it also tells of a loop that hangs. */
     Condition condition() {
-        return condition;
+        Condition last = condition;
+        return watchdog.isSuspicious() && !isStopped && loop.now() - lookedAt >= HUNG_MILLIS
+                ? new Condition(last.unready(), last.failure(), Watchdog.DAMAGE, last.copies())
+                : last;
     }
 
     /** Looks now, and from then on each second. */
@@ -62,6 +68,7 @@ final class Vitals {
             return;
         }
         loop.after(Watchdog.LOOK_MILLIS, this::watch);
+        lookedAt = loop.now();
         String shortage = self.room().shortage();
         self.has(host.room());
         if (shortage.isEmpty() && !self.room().shortage().isEmpty()) {

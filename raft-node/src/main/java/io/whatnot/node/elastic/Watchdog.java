@@ -1,15 +1,17 @@
 package io.whatnot.node.elastic;
 
 import io.whatnot.node.raft.elastic.Seat;
-import java.util.Set;
+import java.io.UncheckedIOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices what an {@link OutOfMemoryError} of the application has broken here. It can end a thread of the node, which a
- * new seat mends. It can also leave a class unusable for the life of the JVM, which only a restart mends.
+ * Deals with an {@link OutOfMemoryError} of the application. It can end a thread of the node or leave its work half done,
+ * which a new seat mends. It can also leave a class unusable for the life of the JVM, which only a restart mends.
  *
- * <p>It counts looks, not time, so a process that stood still is not suspected.
+ * <p>A replica in doubt is sealed, not dropped: the error may have hit all instances, and then one of them must go on with
+ * its log. Otherwise the leader removes it, and it joins again. This counts looks, so a process that stood still is not
+ * suspected.
  */
 final class Watchdog {
     private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
@@ -20,14 +22,17 @@ final class Watchdog {
     private static final int STUCK_LOOKS_AFTER_ERROR = 5;
 
     /** For so long after the heap was full, that explains a fault. */
-    private static final int SUSPICIOUS_LOOKS = 300;
+    private static final int SUSPICIOUS_LOOKS = 60;
 
     /** Longer than a recovery, and than the rest and the return of a node that has failed. */
     private static final int BROKEN_LOOKS = 45;
 
+    static final String DAMAGE = "its heap was full, and since then it has not worked for " + BROKEN_LOOKS
+            + " s. Restart it, with more heap and with -XX:+ExitOnOutOfMemoryError";
+
     private final Self self;
     private int exhaustions;
-    private int suspiciousLooks;
+    private volatile int suspiciousLooks;
     private long applied;
     private long leadersApplied;
     private int stuckLooks;
@@ -42,33 +47,48 @@ final class Watchdog {
     }
 
     /**
-     * Returns whether it has replaced the seat.
+     * Returns whether it has sealed the replica.
      *
      * @param isCutOff whether the client in this process gets no session
      */
     boolean look(boolean isCutOff) {
-        if (self.room().exhaustions() > exhaustions) {
-            if (suspiciousLooks == 0) {
-                LOG.warn("the heap of this process was full. An OutOfMemoryError can break any library, so give it more"
-                        + " heap, and start Java with -XX:+ExitOnOutOfMemoryError");
-            }
-            exhaustions = self.room().exhaustions();
-            suspiciousLooks = SUSPICIOUS_LOOKS;
+        boolean wasFull = self.room().exhaustions() > exhaustions;
+        exhaustions = self.room().exhaustions();
+        if (wasFull && !isSuspicious()) {
+            LOG.warn("the heap of this process was full. An OutOfMemoryError can break any library, so give it more"
+                    + " heap, and start Java with -XX:+ExitOnOutOfMemoryError");
         }
+        suspiciousLooks = wasFull ? SUSPICIOUS_LOOKS : Math.max(0, suspiciousLooks - 1);
+
         Seat.Status status = self.status();
         boolean hasLeader = status.serves() || self.contact() != null;
-        boolean isBroken = (isCutOff && hasLeader) || !self.hasSeat();
-        brokenLooks = isBroken && (suspiciousLooks > 0 || brokenLooks > 0) ? brokenLooks + 1 : 0;
+        boolean isBroken = isCutOff || !hasLeader || !self.hasSeat();
+        brokenLooks = isBroken && (isSuspicious() || brokenLooks > 0) ? brokenLooks + 1 : 0;
         stuckLooks = hasLeader && isBehind(status) && status.appliedIndex() == applied ? stuckLooks + 1 : 0;
         applied = status.appliedIndex();
-        long limit = suspiciousLooks > 0 ? STUCK_LOOKS_AFTER_ERROR : STUCK_LOOKS;
-        suspiciousLooks = Math.max(0, suspiciousLooks - 1);
-        if (stuckLooks < limit || status.lineup().allVoters().equals(Set.of(self.id()))) {
-            return false; // the only voter may have the only copy
+
+        boolean isStuck = stuckLooks >= (isSuspicious() ? STUCK_LOOKS_AFTER_ERROR : STUCK_LOOKS);
+        boolean canBeSpared = status.lineup().voters().size() >= Plan.SAFE_VOTERS;
+        if (self.replica() != Report.Replica.RUNNING || !(isStuck || (wasFull && canBeSpared))) {
+            return false;
+        }
+        if (isStuck) {
+            LOG.error(
+                    "this instance has applied no entry for {} s, although there are new ones; it stops its replica",
+                    stuckLooks);
         }
         stuckLooks = 0;
-        self.failed("it has applied no entry for " + limit + " s, although there are new ones");
+        seal();
         return true;
+    }
+
+    private void seal() {
+        self.seat().distrustThreads();
+        try {
+            self.stopReplica();
+        } catch (UncheckedIOException e) {
+            self.failed(Loop.reason(e));
+        }
     }
 
     /** A follower's log says nothing: its entries may be uncommitted because the leader is stuck. */
@@ -80,11 +100,13 @@ final class Watchdog {
         return status.appliedIndex() > 0 && leadersApplied > status.appliedIndex() && status.leader() != null;
     }
 
+    /** Whether the heap was full a short time before the last look. For any thread. */
+    boolean isSuspicious() {
+        return suspiciousLooks > 0;
+    }
+
     /** Why only a restart helps; empty if none is needed. */
     String damage() {
-        return brokenLooks < BROKEN_LOOKS
-                ? ""
-                : "its heap was full, and since then it has not worked for " + BROKEN_LOOKS + " s. Restart it, with"
-                        + " more heap and with -XX:+ExitOnOutOfMemoryError";
+        return brokenLooks < BROKEN_LOOKS ? "" : DAMAGE;
     }
 }

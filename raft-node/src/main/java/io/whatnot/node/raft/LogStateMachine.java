@@ -70,6 +70,7 @@ final class LogStateMachine extends StateMachineAdapter {
     private volatile boolean leads;
     private volatile boolean hasKnownLeader;
     private volatile boolean isApplying;
+    private volatile boolean isWithinEntry;
     private volatile long appliedIndex;
     private volatile long snapshotIndex;
     private volatile long bytesAfterSnapshot;
@@ -126,18 +127,30 @@ final class LogStateMachine extends StateMachineAdapter {
         }
     }
 
+    /** Whether the state may have a part of an entry. Ask when no entry is being applied. */
+    boolean isHalfApplied() {
+        return isWithinEntry;
+    }
+
     /** Whether some committed entries are not applied yet. */
     boolean isApplying() {
         return isApplying;
     }
 
     private void apply(Iterator entries) {
-        while (entries.hasNext() && entries.getIndex() <= appliedBefore) {
+        // If the heap is too full even to report an error, JRaft goes on, and passes the same entries again.
+        if (isWithinEntry) {
+            fatal.stop("an error, such as a full heap, has interrupted entry " + (appliedIndex + 1) + " of the log");
+            entries.setErrorAndRollback(1, new Status(RaftError.ESTATEMACHINE, "an entry is half applied"));
+            return;
+        }
+        while (entries.hasNext() && entries.getIndex() <= Math.max(appliedBefore, appliedIndex)) {
             entries.next();
         }
         while (entries.hasNext()) {
             ReplicatedLog.Context context = entries.done() instanceof Appended appended ? appended.context() : null;
             try {
+                isWithinEntry = true;
                 listener.applied(entries.getIndex(), UnsafeByteOperations.unsafeWrap(entries.getData()), context);
             } catch (UnsupportedLevelException e) {
                 tooOld(e);
@@ -150,6 +163,7 @@ final class LogStateMachine extends StateMachineAdapter {
                 return;
             }
             appliedIndex = entries.getIndex();
+            isWithinEntry = false;
             long term = entries.getTerm();
             beside("checking the epoch and this node's votes", () -> rules.changed(listener.image()));
             beside("comparing the digest of the state", () -> digests.applied(appliedIndex, term, listener.image()));

@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.state.State;
 import io.whatnot.core.time.Scheduler;
@@ -23,6 +24,7 @@ import io.whatnot.node.raft.transport.RaftNodeOptions;
 import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.transport.RaftRpcServer;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,6 +67,7 @@ public final class Replica implements AutoCloseable {
     private volatile @Nullable LogStateMachine machine;
     private volatile @Nullable Node node;
     private volatile boolean stopping;
+    private boolean hangs;
 
     /**
      * Registers with the port. JRaft does not run yet.
@@ -197,10 +200,29 @@ public final class Replica implements AutoCloseable {
     /** Stops JRaft, and waits for it. The store then has every entry that this member has acknowledged or applied. */
     @Override
     public void close() {
+        stop(JRaftNodes::stop);
+    }
+
+    /**
+     * Like {@link #close}, but gives up after this time, because JRaft waits for ever for a thread that has died. Returns
+     * whether it has stopped, with a state that is whole.
+     */
+    public boolean closeWithin(Duration time) {
+        stop(running -> {
+            Thread stopper = Threads.named("whatnot-stop-").newThread(() -> JRaftNodes.stop(running));
+            stopper.start();
+            Uninterruptibles.joinUninterruptibly(stopper, time);
+            hangs = stopper.isAlive();
+        });
+        LogStateMachine fsm = machine;
+        return !hangs && (fsm == null || !fsm.isHalfApplied());
+    }
+
+    private void stop(Consumer<Node> how) {
         stopping = true;
         Node running = node;
         if (running != null) {
-            JRaftNodes.stop(running);
+            how.accept(running);
             node = null;
         }
         processors.forEach(port.server()::unregisterProcessor);

@@ -155,12 +155,27 @@ class GuestTest {
         hit.seat.appliesNothing = true;
         hit.room = EXHAUSTED;
 
-        assertThat(world.passUntil(() -> !hit.condition().failure().isEmpty())).isLessThan(10_000);
+        assertThat(world.passUntil(() -> !hit.seat.id.equals(before))).isLessThan(10_000);
         world.settle();
-        assertThat(hit.seat.id).isNotEqualTo(before);
-        assertThat(hit.condition().failure()).isEmpty();
         assertThat(hit.condition().damage()).isEmpty();
         assertThat(world.losses).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 5})
+    void theDataOutlivesAnErrorThatStopsAllNodesAtOnce(int instances) {
+        World world = World.with(World.Kind.RECORD, instances);
+        List<MemberId> before = world.running().map(it -> it.seat.id).toList();
+        var generation = world.generation();
+        world.running().forEach(it -> {
+            it.seat.appliesNothing = true;
+            it.room = EXHAUSTED;
+        });
+        world.passUntil(() -> !world.generation().equals(generation));
+        world.settle();
+
+        assertThat(world.losses).isZero();
+        assertThat(world.running().filter(it -> before.contains(it.seat.id))).hasSize(1);
     }
 
     @Test

@@ -91,6 +91,7 @@ final class SimulatedSeat implements Seat {
     public void lead(Generation next) {
         assertThat(isRunning).as("a running seat begins no generation").isFalse();
         generation = next;
+        appliesNothing = false; // each generation has threads of its own
         isRunning = true;
         win();
         append(new Lineup(Set.of(id), Set.of(), Set.of()));
@@ -101,6 +102,9 @@ final class SimulatedSeat implements Seat {
         isRunning = false;
         leaderIs(null);
     }
+
+    @Override
+    public void distrustThreads() {}
 
     @Override
     public void close() {

@@ -8,6 +8,7 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.whatnot.client.Consistency;
 import io.whatnot.client.LeaseContext;
+import io.whatnot.client.LossReason;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
@@ -15,6 +16,7 @@ import io.whatnot.client.SubtreeCache;
 import io.whatnot.core.engine.Engine;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.Secret;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.state.State;
@@ -45,6 +47,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -181,6 +184,79 @@ final class SeatTest {
         }
         assertThat(failures).isEmpty();
         assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void aLeaderWithPausedWritesStillReleasesLeasesAndClosesTheSessionOfTheDead() throws Exception {
+        Place one = new Place().lead(FIRST);
+        Namespace app = one.connect().namespace("app");
+        LeaseContext released = app.lease("/released").acquire();
+        LeaseContext held = app.lease("/held").acquire();
+        Engine engine = one.host.node().engine();
+
+        one.seat.pauseWrites(true);
+        var put = app.putAsync("/a", Value.of("paused"), Put.with());
+        released.releaseAsync().get();
+        assertThat(put).isNotDone();
+        one.seat.pauseWrites(false);
+        put.get();
+
+        one.seat.pauseWrites(true);
+        Secret session = engine.state().sessions().require(held.id().session()).secret();
+        assertThat(one.seat.hasSession(session)).isTrue();
+        one.seat.endSession(session);
+        assertThat(held.lost().get()).isEqualTo(LossReason.SESSION_ENDED);
+        assertThat(one.seat.hasSession(session)).isFalse();
+    }
+
+    /** The heap is still full when JRaft describes the error. */
+    private static final class LastingError extends OutOfMemoryError {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public String getMessage() {
+            throw new OutOfMemoryError("of a test");
+        }
+    }
+
+    @Test
+    void noEntryIsAppliedTwiceAfterAnOutOfMemoryError() throws Exception {
+        Place one = new Place().lead(FIRST);
+        Namespace app = one.connect().namespace("app");
+        app.put("/a", Value.of("before"));
+        AtomicInteger applied = new AtomicInteger();
+        one.host.node().engine().plant((observer, entry) -> {
+            applied.incrementAndGet();
+            throw new LastingError();
+        });
+        var unused = app.putAsync("/a", Value.of("interrupted"), Put.with());
+        soon().until(() -> applied.get() > 0);
+        unused = one.seat
+                .change(Change.ADD_LEARNER, new MemberId(FreePorts.pairs(1).get(0), 99))
+                .thenApply(done -> null);
+
+        soon().until(() -> !failures.isEmpty());
+        assertThat(failures.get(0)).contains("has interrupted entry");
+        assertThat(applied).hasValue(1);
+        one.seat.distrustThreads();
+        assertThatThrownBy(one.seat::seal).hasMessageContaining("has damaged its replica");
+        one.seat.close();
+        failures.clear();
+    }
+
+    @Test
+    void aVoterThatWasRemovedReturnsWithItsData() throws Exception {
+        Place one = new Place().lead(FIRST);
+        Place two = one.add(Change.ADD_VOTER, new Place(), FIRST);
+        one.change(Change.REMOVE_VOTER, two.id);
+        one.connect().namespace("app").put("/a", Value.of("meanwhile"));
+
+        one.change(Change.ADD_LEARNER, two.id);
+        soon().until(() -> two.seat.status().appliedIndex() == one.seat.status().appliedIndex());
+        one.change(Change.REMOVE_LEARNER, two.id);
+        one.change(Change.ADD_VOTER, two.id);
+        soon().until(() -> one.seat.handOver(two.id));
+        assertThat(two.connect().namespace("app").get("/a")).isPresent();
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.whatnot.node.raft.transport.RaftRpcClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A seat on JRaft. Each generation gets a new {@link Replica}; the engine and the data stay. */
 final class RaftSeat implements Seat {
+    private static final Duration STOP_TIME = Duration.ofSeconds(5);
+
     private final MemberId id;
     private final Owner owner;
     private final ReplicaOptions options;
@@ -37,6 +40,8 @@ final class RaftSeat implements Seat {
     /** Not null while the replica runs. */
     private @Nullable RaftRpcClient peers;
 
+    private boolean trustsThreads = true;
+    private boolean isWhole = true;
     private volatile boolean closed;
 
     RaftSeat(MemberId id, Owner owner, ReplicaOptions options, RaftPort port, Path folder, ElasticHost.Nodes nodes)
@@ -97,12 +102,20 @@ final class RaftSeat implements Seat {
     public void seal() {
         if (stop()) {
             try {
+                if (!isWhole) {
+                    throw new IOException("an error, such as a full heap, has damaged its replica");
+                }
                 store.stopped();
             } catch (IOException e) {
                 fail("its data are incomplete: " + e.getMessage());
                 throw new UncheckedIOException(e);
             }
         }
+    }
+
+    @Override
+    public void distrustThreads() {
+        trustsThreads = false;
     }
 
     /** Returns whether the replica was running. */
@@ -113,7 +126,11 @@ final class RaftSeat implements Seat {
             return false;
         }
         peers = null;
-        replica.close();
+        if (trustsThreads) {
+            replica.close();
+        } else {
+            isWhole = replica.closeWithin(STOP_TIME);
+        }
         client.shutdown();
         log.sealed();
         return true;

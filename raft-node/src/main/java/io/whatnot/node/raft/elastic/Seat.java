@@ -29,6 +29,9 @@ public interface Seat extends AutoCloseable {
      */
     void seal();
 
+    /** An error may have ended one of its threads. From now on it does not wait for them for ever when it stops. */
+    void distrustThreads();
+
     Status status();
 
     /**
