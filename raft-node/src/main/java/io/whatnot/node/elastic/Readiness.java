@@ -44,12 +44,20 @@ final class Readiness {
      * @param waitsFor why it has no cluster, if that is known
      */
     String problem(String waitsFor) {
-        String problem = isReady || self.status().serves() ? "" : problemNow(waitsFor);
+        String problem = isReady ? "" : problemNow(waitsFor);
         isReady = problem.isEmpty();
         return problem;
     }
 
+    /** Whether it would become ready now, if it were new. */
+    boolean holdsNow() {
+        return problemNow("").isEmpty();
+    }
+
     private String problemNow(String waitsFor) {
+        if (self.status().serves()) {
+            return "";
+        }
         Seat.Status leader = leaders;
         if (leader == null || self.contact() == null) {
             return "it has no cluster yet" + (waitsFor.isEmpty() ? "" : ": " + waitsFor);

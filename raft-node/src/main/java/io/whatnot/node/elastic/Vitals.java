@@ -76,7 +76,7 @@ final class Vitals {
                     "This instance gives up the lead and its copy if another can take them: {}.",
                     self.room().shortage());
         }
-        if (watchdog.look(isClientCutOff.getAsBoolean())) {
+        if (watchdog.look(readiness.holdsNow() && !isClientCutOff.getAsBoolean())) {
             changed.run();
         }
         publish();

@@ -24,8 +24,8 @@ final class Watchdog {
     /** For so long after the heap was full, that explains a fault. */
     private static final int SUSPICIOUS_LOOKS = 60;
 
-    /** Longer than a recovery, and than the rest and the return of a node that has failed. */
-    private static final int BROKEN_LOOKS = 45;
+    /** Longer than a recovery, and than a node that has failed needs to rest and to copy the data again. */
+    private static final int BROKEN_LOOKS = 90;
 
     static final String DAMAGE = "its heap was full, and since then it has not worked for " + BROKEN_LOOKS
             + " s. Restart it, with more heap and with -XX:+ExitOnOutOfMemoryError";
@@ -49,9 +49,9 @@ final class Watchdog {
     /**
      * Returns whether it has sealed the replica.
      *
-     * @param isCutOff whether the client in this process gets no session
+     * @param works whether the instance has the role that it should have, and its client gets a session
      */
-    boolean look(boolean isCutOff) {
+    boolean look(boolean works) {
         boolean wasFull = self.room().exhaustions() > exhaustions;
         exhaustions = self.room().exhaustions();
         if (wasFull && !isSuspicious()) {
@@ -62,8 +62,7 @@ final class Watchdog {
 
         Seat.Status status = self.status();
         boolean hasLeader = status.serves() || self.contact() != null;
-        boolean isBroken = isCutOff || !hasLeader || !self.hasSeat();
-        brokenLooks = isBroken && (isSuspicious() || brokenLooks > 0) ? brokenLooks + 1 : 0;
+        brokenLooks = !works && (isSuspicious() || brokenLooks > 0) ? brokenLooks + 1 : 0;
         stuckLooks = hasLeader && isBehind(status) && status.appliedIndex() == applied ? stuckLooks + 1 : 0;
         applied = status.appliedIndex();
 

@@ -21,7 +21,7 @@ enum Sockets {
     JDK {
         @Override
         EventLoopGroup group(int count, ThreadFactory threads) {
-            return new NioEventLoopGroup(count, threads);
+            return HAS_NETTY_4_2 ? LastingLoops.ofJdk(count, threads) : new NioEventLoopGroup(count, threads);
         }
 
         @Override
@@ -37,7 +37,7 @@ enum Sockets {
     EPOLL {
         @Override
         EventLoopGroup group(int count, ThreadFactory threads) {
-            return new EpollEventLoopGroup(count, threads);
+            return HAS_NETTY_4_2 ? LastingLoops.ofEpoll(count, threads) : new EpollEventLoopGroup(count, threads);
         }
 
         @Override
@@ -50,6 +50,8 @@ enum Sockets {
             return new EpollSocketChannel();
         }
     };
+
+    private static final boolean HAS_NETTY_4_2 = EventLoopGroup.class.getResource("IoHandlerFactory.class") != null;
 
     /** The fastest implementation that works in this process. */
     static Sockets available() {

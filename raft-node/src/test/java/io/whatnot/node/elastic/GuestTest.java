@@ -184,7 +184,7 @@ class GuestTest {
         world.running().forEach(it -> it.isCutOff = true);
         SimulatedInstance hit = voter(world, false);
         hit.room = EXHAUSTED;
-        world.pass(60_000);
+        world.pass(100_000);
 
         assertThat(world.running().filter(it -> !it.condition().damage().isEmpty()))
                 .containsExactly(hit);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(400)
 final class GuestProcessesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofSeconds(150);
 
     private final PlayedPlatform platform = new PlayedPlatform(1);
     private final PlatformServer server = new PlatformServer(platform, "127.0.0.1");
