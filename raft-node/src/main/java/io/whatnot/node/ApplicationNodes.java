@@ -75,6 +75,7 @@ public final class ApplicationNodes implements NodeStarter {
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
             }
+            MessageClasses.useOnce();
             return start.call();
         });
         Thread thread = new Thread(task, "whatnot-start");

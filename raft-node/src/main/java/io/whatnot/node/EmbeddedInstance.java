@@ -42,7 +42,6 @@ final class EmbeddedInstance implements ElasticNode {
         }
         try {
             instance.start();
-            MessageClasses.initialize();
         } catch (IOException | RuntimeException | Error e) {
             instance.close();
             throw e;

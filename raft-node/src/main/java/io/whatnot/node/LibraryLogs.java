@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +22,6 @@ import org.slf4j.LoggerFactory;
 final class LibraryLogs {
     private static final String JRAFT = "com.alipay.sofa.jraft";
 
-    /** By logger; a child comes before its parent, whose level it would otherwise seem to have. */
     private static final List<Map.Entry<String, String>> LEVELS = List.of(
             Map.entry(JRAFT + ".core.NodeImpl", "OFF"), // it logs each lost leadership as an error
             Map.entry(JRAFT, "ERROR"));
@@ -65,29 +63,25 @@ final class LibraryLogs {
         }
     }
 
-    /** Log4j does not say whether a level is inherited, so one that differs from the root's counts as the user's. */
     private static void log4j(Object factory) throws ReflectiveOperationException {
         ClassLoader loader = factory.getClass().getClassLoader();
-        Class<?> type = Class.forName("org.apache.logging.log4j.Level", true, loader);
-        Method set = Class.forName("org.apache.logging.log4j.core.config.Configurator", true, loader)
+        String base = "org.apache.logging.log4j.";
+        Class<?> contexts = Class.forName(base + "core.LoggerContext", true, loader);
+        Object context = contexts.getMethod("getContext", boolean.class).invoke(null, false);
+        Map<?, ?> configured = (Map<?, ?>) Class.forName(base + "core.config.Configuration", true, loader)
+                .getMethod("getLoggers")
+                .invoke(contexts.getMethod("getConfiguration").invoke(context));
+        if (LoggerFactory.getLogger(JRAFT).isDebugEnabled() || configured.containsKey(JRAFT)) {
+            return;
+        }
+        Class<?> type = Class.forName(base + "Level", true, loader);
+        Method set = Class.forName(base + "core.config.Configurator", true, loader)
                 .getMethod("setLevel", String.class, type);
-        if (!LoggerFactory.getLogger(JRAFT).isDebugEnabled() && hasLevelOfRoot(JRAFT)) {
-            for (var level : LEVELS) {
-                if (hasLevelOfRoot(level.getKey())) {
-                    set.invoke(
-                            null,
-                            level.getKey(),
-                            type.getField(level.getValue()).get(null));
-                }
+        for (var level : LEVELS) {
+            if (!configured.containsKey(level.getKey())) {
+                set.invoke(null, level.getKey(), type.getField(level.getValue()).get(null));
             }
         }
-    }
-
-    private static boolean hasLevelOfRoot(String name) {
-        org.slf4j.Logger root = LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-        org.slf4j.Logger logger = LoggerFactory.getLogger(name);
-        return Arrays.stream(org.slf4j.event.Level.values())
-                .allMatch(level -> root.isEnabledForLevel(level) == logger.isEnabledForLevel(level));
     }
 
     /** It reads a logger's level when that logger is created, from a system property or else from its file. */

@@ -1,33 +1,71 @@
 package io.whatnot.node;
 
+import com.alipay.sofa.jraft.entity.LocalFileMetaOutter;
+import com.alipay.sofa.jraft.entity.LocalStorageOutter;
+import com.alipay.sofa.jraft.entity.RaftOutter;
+import com.alipay.sofa.jraft.entity.codec.v2.LogOutter;
 import com.alipay.sofa.jraft.rpc.RpcRequests;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.GeneratedMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.node.raft.v1.ElasticMessages;
 import java.util.List;
+import java.util.logging.Filter;
+import java.util.logging.Logger;
 
 /**
- * A class whose initializer meets an {@link OutOfMemoryError} is unusable for the life of the JVM. Messages that are rare
- * are first needed when something goes wrong, so an instance initializes them while the application's heap has room.
+ * Uses each class of messages once, before a node starts in an application. That has two reasons.
+ *
+ * <p>A class whose initializer meets an {@link OutOfMemoryError} is unusable for the life of the JVM, and rare messages are
+ * first needed when something goes wrong.
+ *
+ * <p>Protobuf warns once of each of JRaft's old classes, that hostile input can keep its parser busy. Only members send
+ * such messages, so these warnings are dropped. Those about the application's own classes stay.
  */
 final class MessageClasses {
+    private static final List<Class<?>> FILES = List.of(
+            V1.class,
+            ElasticMessages.class,
+            RpcRequests.class,
+            RaftOutter.class,
+            LogOutter.class,
+            LocalStorageOutter.class,
+            LocalFileMetaOutter.class);
+
+    private static boolean areUsed;
+
     private MessageClasses() {}
 
-    static void initialize() {
-        for (Class<?> file : List.of(V1.class, ElasticMessages.class, RpcRequests.class)) {
-            for (Class<?> type : file.getDeclaredClasses()) {
-                if (Message.class.isAssignableFrom(type) || type.isEnum()) {
-                    initialize(type);
+    static synchronized void useOnce() {
+        if (areUsed) {
+            return;
+        }
+        Logger protobuf = Logger.getLogger(GeneratedMessage.class.getName());
+        Filter earlier = protobuf.getFilter();
+        protobuf.setFilter(warning -> !String.valueOf(warning.getMessage()).contains("com.alipay.sofa.jraft.")
+                && (earlier == null || earlier.isLoggable(warning)));
+        try {
+            for (Class<?> file : FILES) {
+                for (Class<?> type : file.getDeclaredClasses()) {
+                    use(type);
                 }
             }
+            areUsed = true;
+        } catch (ReflectiveOperationException | InvalidProtocolBufferException e) {
+            throw new LinkageError("a class of messages can't be used; check the version of protobuf-java", e);
+        } finally {
+            protobuf.setFilter(earlier);
         }
     }
 
-    private static void initialize(Class<?> type) {
-        try {
+    private static void use(Class<?> type) throws ReflectiveOperationException, InvalidProtocolBufferException {
+        if (type.isEnum()) {
             Class.forName(type.getName(), true, type.getClassLoader());
-        } catch (ClassNotFoundException e) {
-            throw new LinkageError(type + " is loaded, but can't be found", e);
+        } else if (Message.class.isAssignableFrom(type)) {
+            Message empty = (Message) type.getMethod("getDefaultInstance").invoke(null);
+            empty.getParserForType().parsePartialFrom(ByteString.EMPTY);
         }
     }
 }

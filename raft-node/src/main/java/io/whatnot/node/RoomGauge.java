@@ -39,8 +39,19 @@ final class RoomGauge {
             exhaustions += wasEverFull() ? 1 : 0;
             canary = new SoftReference<>(new Object());
         }
-        // A size of 0 means that the file system does not say.
-        return of(HeapGauge.usedPercent(), folder.getTotalSpace() == 0 ? Long.MAX_VALUE : folder.getUsableSpace());
+        return of(HeapGauge.usedPercent(), freeDiskBytes());
+    }
+
+    /** A folder that was deleted is created again, so the nearest one that exists counts. */
+    private long freeDiskBytes() {
+        File nearest = folder.getAbsoluteFile();
+        while (!nearest.exists() && nearest.getParentFile() != null) {
+            nearest = nearest.getParentFile();
+        }
+        if (!nearest.isDirectory() || !nearest.canWrite()) {
+            return 0;
+        }
+        return nearest.getTotalSpace() == 0 ? Long.MAX_VALUE : nearest.getUsableSpace(); // 0 if it does not say
     }
 
     /** Two collections in a row after a long calm can clear the canary too. */
@@ -57,7 +68,7 @@ final class RoomGauge {
         if (heapPercent >= (wasShort ? RELIEVED_PERCENT : SHORT_PERCENT)) {
             shortage = "its heap is " + heapPercent + " % full";
         } else if (freeDiskBytes < (wasShort ? 2 : 1) * SHORT_DISK_BYTES) {
-            shortage = "the disk of " + folder + " is nearly full";
+            shortage = "the disk of " + folder + " is nearly full, or can't be written";
         }
         shortReadings = shortage.isEmpty() ? 0 : Math.min(SHORT_READINGS, shortReadings + 1);
         long freeHeapBytes = Runtime.getRuntime().maxMemory() / 100 * Math.max(1, 100 - heapPercent);

@@ -2,8 +2,11 @@ package io.whatnot.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RoomGaugeTest {
     private static final long GIB = 1 << 30;
@@ -15,6 +18,15 @@ class RoomGaugeTest {
             gauge.of(heapPercent, freeDiskBytes);
         }
         return gauge.of(heapPercent, freeDiskBytes).shortage();
+    }
+
+    @Test
+    void aDeletedFolderHasRoomButOneBelowAFileHasNone(@TempDir Path parent) throws IOException {
+        assertThat(new RoomGauge(parent.resolve("deleted"), GIB).measure().lacksFor(0, 0))
+                .isEmpty();
+        Path file = Files.createFile(parent.resolve("file"));
+        assertThat(new RoomGauge(file.resolve("folder"), GIB).measure().lacksFor(0, 0))
+                .contains("make it writable");
     }
 
     @Test

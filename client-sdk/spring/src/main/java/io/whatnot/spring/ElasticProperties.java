@@ -135,8 +135,9 @@ public record ElasticProperties(
         try {
             return builder.build();
         } catch (IllegalArgumentException | IllegalStateException | UncheckedIOException e) {
+            String start = "this instance can't start: ";
             WrongPropertyException wrong = new WrongPropertyException(
-                    "this instance can't start: " + e.getMessage(),
+                    start + String.valueOf(e.getMessage()).replace(start, ""),
                     "On a laptop or in a test, add the line whatnot.endpoints=local. Otherwise correct the properties of"
                             + " the instance: whatnot.cluster, whatnot.peers.*, whatnot.address, whatnot.secret,"
                             + " whatnot.insecure and whatnot.settings.*.");

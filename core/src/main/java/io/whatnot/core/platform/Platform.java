@@ -54,7 +54,7 @@ public interface Platform {
 
     /**
      * What an operator can do to get a proof that this process has ended; empty if nothing. It is shown only when the
-     * cluster has waited for a minute, because a wrong step can cause two clusters. Does not block.
+     * cluster has waited for a minute, because a wrong step can cause two clusters.
      */
     default String remedyFor(Identity process) {
         return "";

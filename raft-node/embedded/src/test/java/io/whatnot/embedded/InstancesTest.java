@@ -59,6 +59,16 @@ final class InstancesTest {
     }
 
     @Test
+    void bothPortsAreFreeAsSoonAsAnInstanceIsClosed() throws Exception {
+        String endpoint = FreePorts.pairs(1).get(0);
+        for (int i = 0; i < 30; i++) {
+            NamespaceManager manager = NamespaceManager.elastic("shop", new Service().instanceAt(endpoint));
+            manager.close();
+            assertThat(manager.copies()).hasValue(0);
+        }
+    }
+
+    @Test
     void theStateMovesToNewInstancesByASnapshot() throws Exception {
         NamespaceManager first = start(instance());
         for (int i = 0; first.nodes().get(0).counts().getOrDefault("snapshots", 0L) < 3; i++) {

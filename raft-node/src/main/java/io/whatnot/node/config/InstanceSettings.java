@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,9 @@ public final class InstanceSettings {
         if (leave != null && leaveMillis(settings) == 0) {
             problems.add("setting " + LEAVE + " is \"" + leave + "\"; write " + LEAVE_RANGE.rule());
         }
+        settings.keySet().stream()
+                .filter(name -> name.toLowerCase(Locale.ROOT).startsWith("leav") && !name.equals(LEAVE))
+                .forEach(name -> problems.add("setting " + name + " is unknown; did you mean " + LEAVE + "?"));
         for (Setting setting : OF_OTHER_NODES) {
             if (settings.containsKey(setting.key())) {
                 problems.add("setting " + setting.key()

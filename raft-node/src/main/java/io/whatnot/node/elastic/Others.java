@@ -74,8 +74,10 @@ final class Others {
                 .exceptionally(failure -> Platform.Fate.unknown(Loop.reason(failure)));
     }
 
-    String remedyFor(Run run) {
-        return platform.remedyFor(run.identity());
+    /** Never fails. */
+    CompletableFuture<String> remedyFor(Run run) {
+        return loop.platform("remedyFor", () -> platform.remedyFor(run.identity()))
+                .exceptionally(Loop::reason);
     }
 
     CompletableFuture<Answer> send(String endpoint, InstanceRequest request) {

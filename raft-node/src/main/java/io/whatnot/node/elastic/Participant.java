@@ -42,6 +42,7 @@ final class Participant {
     private final Supplier<Takeover> takeovers;
     private final Trouble waiting;
     private final Trouble anonymous;
+    private final Trouble graceUnknown;
     private final Seeker seeker;
     private final Deaths deaths;
     private final Vitals vitals;
@@ -76,6 +77,9 @@ final class Participant {
         this.waiting = new Trouble(loop, problem -> LOG.warn("Waiting for cluster \"{}\": {}.", cluster, problem));
         this.anonymous = new Trouble(
                 loop, problem -> LOG.warn("this instance can't vote until its platform has described it: {}", problem));
+        this.graceUnknown = new Trouble(
+                loop,
+                problem -> LOG.warn("this instance does not know its grace period yet, and asks again: {}", problem));
         this.hasOwnLeaveTime = leaveMillis != 0;
         this.leaveMillis = hasOwnLeaveTime ? leaveMillis : LeaveTime.USUAL_MILLIS;
         this.deaths = new Deaths(loop, self, others);
@@ -142,7 +146,7 @@ final class Participant {
                 replacement.warnings().forEach(warning -> LOG.warn("{}", warning));
                 replacement.gracePeriod().ifPresent(this::fitInto);
             } else if (!isClosed) {
-                LOG.debug("the platform has not said how it replaces this instance", failure);
+                graceUnknown.is(Loop.reason(failure));
                 loop.after(QUIET_MILLIS, this::askForReplacement);
             }
         });
@@ -227,12 +231,12 @@ final class Participant {
         return leave().thenCompose(left -> {
                     isClosed = true;
                     seeker.stop();
-                    vitals.stop();
                     return departure().endCluster();
                 })
                 .whenComplete((ended, failure) -> {
                     self.closeSeat();
                     inOffice();
+                    vitals.stop();
                 });
     }
 

@@ -188,8 +188,11 @@ final class Plan {
 
     /** There is one too many when a learner has got the place of a voter whose host is strained. */
     private Optional<Step> removeSurplusVoter() {
+        if (staying.size() <= VOTERS || !staying.stream().allMatch(roster::isAlive)) {
+            return Optional.empty(); // one that has not checked in may be leaving
+        }
         return staying.stream()
-                .filter(voter -> staying.size() > VOTERS && !voter.equals(own.id()))
+                .filter(voter -> !voter.equals(own.id()))
                 .filter(voter -> isStrained(voter) || !own.isStrained())
                 .max(Comparator.comparing(this::isStrained))
                 .map(voter ->

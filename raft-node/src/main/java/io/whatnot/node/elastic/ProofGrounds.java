@@ -52,7 +52,15 @@ final class ProofGrounds implements Grounds {
                         .filter(there -> voter.isSucceededBy(there.run()))
                         .isPresent()
                 ? CompletableFuture.completedFuture(Platform.Fate.ended("another member has its port"))
-                : others.fateOf(voter);
+                : others.fateOf(voter).thenCompose(fate -> withRemedy(fate, voter));
+    }
+
+    private CompletableFuture<Platform.Fate> withRemedy(Platform.Fate fate, Run voter) {
+        return fate.hasEnded() || !Grounds.hasLasted(self)
+                ? CompletableFuture.completedFuture(fate)
+                : others.remedyFor(voter)
+                        .thenApply(remedy ->
+                                remedy.isEmpty() ? fate : Platform.Fate.unknown(fate.reason() + ". " + remedy));
     }
 
     @Override
@@ -100,8 +108,7 @@ final class ProofGrounds implements Grounds {
     private String describe(Run voter, Roll roll) {
         String endpoint = voter.id().endpoint();
         Platform.Fate fate = fates.get(voter.id());
-        String remedy = Grounds.hasLasted(self) ? others.remedyFor(voter) : "";
         return endpoint + " (" + Objects.toString(roll.absent().get(endpoint), "another instance answers there")
-                + (fate == null ? "" : "; " + fate.reason()) + (remedy.isEmpty() ? "" : ". " + remedy) + ")";
+                + (fate == null ? "" : "; " + fate.reason()) + ")";
     }
 }

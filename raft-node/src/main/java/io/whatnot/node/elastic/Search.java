@@ -210,7 +210,8 @@ final class Search {
                 return problem == null
                         ? "waiting until the leader " + leader.endpoint() + " serves"
                         : "the instance " + report.endpoint() + " has the leader " + leader.endpoint()
-                                + ", but this one can't reach it (" + problem + "). Check the network between them";
+                                + ", but this one can't reach it (" + problem + ")"
+                                + (loop.now() - begunAt < QUIET_MILLIS ? "" : ". Check the network between them");
             }
         }
         return "";

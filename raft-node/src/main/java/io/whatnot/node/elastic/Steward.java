@@ -218,28 +218,36 @@ final class Steward {
         return plan().isNewcomer(endpoint);
     }
 
-    /** Whether another instance still has a session, or waits to hear that it may drop its data. */
+    /**
+     * Whether another instance still has a session, or waits to hear that it may drop its data, or has just crashed while
+     * it took over, and may start again.
+     */
     boolean isNeeded() {
-        return roster.present().anyMatch(entry -> {
-            Secret session = entry.report().session();
-            return entry.keepsData() || (session != null && self.seat().hasSession(session));
-        });
+        boolean missesSuccessor = roster.all()
+                .filter(entry ->
+                        entry.wasHeardWithin(WORRYING_MILLIS) && !entry.report().isLeaving())
+                .anyMatch(entry -> entry.wasCalledLately() || entry.report().replica() != Report.Replica.NONE);
+        return missesSuccessor
+                || roster.present().anyMatch(entry -> {
+                    Secret session = entry.report().session();
+                    return entry.keepsData() || (session != null && self.seat().hasSession(session));
+                });
     }
 
     /** What keeps each instance that stays from taking over, for the log. */
     List<String> hindrances() {
         Seat.Status own = self.status();
         Stream<String> known = roster.all()
-                .filter(entry -> entry.wasHeardWithin(WORRYING_MILLIS))
-                .map(Roster.Entry::report)
-                .filter(report -> !report.isLeaving())
-                .map(report -> report.endpoint() + " " + hindrance(report, own));
+                .filter(entry -> !entry.report().isLeaving()
+                        && (entry.isPresent() || entry.keepsData() || entry.wasCalledLately()))
+                .map(entry -> entry.id().endpoint() + " "
+                        + (entry.isPresent()
+                                ? hindrance(entry.report(), own)
+                                : "has stopped answering; if it is only paused, it may have the data"));
         Stream<String> unknown = Stream.ofNullable(listed)
                 .flatMap(Set::stream)
-                .filter(endpoint -> !endpoint.equals(id.endpoint())
-                        && roster.at(endpoint)
-                                .filter(entry -> entry.report().isLeaving() || entry.wasHeardWithin(WORRYING_MILLIS))
-                                .isEmpty())
+                .filter(endpoint ->
+                        !endpoint.equals(id.endpoint()) && roster.at(endpoint).isEmpty())
                 .map(endpoint -> endpoint + " is listed, but does not answer: it is still starting, or it crashes");
         return Stream.concat(known.sorted(), unknown).limit(SHOWN_MAX).toList();
     }

@@ -27,6 +27,8 @@ final class TimeGrounds implements Grounds {
     private static final long HEAD_START_MILLIS = 3_000;
 
     private static final int SHOWN_MAX = 3;
+    private static final String ON_A_LAPTOP =
+            ". On a laptop or in a test, use NamespaceManager.local(), or in Spring Boot whatnot.endpoints=local";
 
     private final Loop loop;
     private final Self self;
@@ -75,7 +77,8 @@ final class TimeGrounds implements Grounds {
             return situation + unreachable(roll) + ". This platform can't prove that no other instance runs"
                     + (generation == null || Grounds.hasLasted(self)
                             ? ". " + Grounds.founding(self) + ", or let the instances decide with trustAfter(...)"
-                            : "");
+                            : "")
+                    + (generation == null && listed.size() <= 1 ? ON_A_LAPTOP : "");
         }
         String own = self.id().endpoint();
         if (!listed.contains(own)) {

@@ -102,6 +102,9 @@ final class Vitals {
     }
 
     void publish() {
+        if (isStopped) {
+            return;
+        }
         int own = self.replica() == Report.Replica.NONE ? 0 : 1;
         int copies = steward.get().map(Steward::copies).orElse(self.contact() == null ? own : leadersCopies);
         condition = new Condition(readiness.problem(waiting.text()), self.failure(), watchdog.damage(), copies);
@@ -109,5 +112,6 @@ final class Vitals {
 
     void stop() {
         isStopped = true;
+        condition = new Condition(condition.unready(), "", "", 0);
     }
 }

@@ -8,11 +8,14 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.util.concurrent.EventExecutor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -46,6 +49,10 @@ public final class BoundedListener implements AutoCloseable {
     private final Map<InetAddress, Integer> byAddress = new ConcurrentHashMap<>();
 
     private final AtomicLong warnNanos = new AtomicLong(System.nanoTime() - WARN_NANOS);
+
+    /** The loops on which it has listened. */
+    private final List<EventExecutor> listening = new CopyOnWriteArrayList<>();
+
     private final Sockets sockets;
     private final ChannelFactory<ServerChannel> serverChannels = this::serverChannel;
     private final EventLoopGroup loops;
@@ -149,7 +156,16 @@ public final class BoundedListener implements AutoCloseable {
     @Override
     public void close() {
         channels.values().forEach(Channel::close);
+        listening.forEach(BoundedListener::awaitSelection);
         releaseLoops.run();
+    }
+
+    /** The JDK frees the port of a closed channel only when its loop selects the next time. */
+    private static void awaitSelection(EventExecutor loop) {
+        if (!loop.inEventLoop() && !loop.isShuttingDown()) {
+            loop.submit(() -> {}).awaitUninterruptibly(1, TimeUnit.SECONDS);
+            loop.schedule(() -> {}, 1, TimeUnit.MILLISECONDS).awaitUninterruptibly(1, TimeUnit.SECONDS);
+        }
     }
 
     /** Whether the limits allow this connection. */
@@ -191,6 +207,12 @@ public final class BoundedListener implements AutoCloseable {
     private ServerChannel serverChannel() {
         ServerChannel server = sockets.serverChannel();
         server.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRegistered(ChannelHandlerContext context) {
+                listening.add(context.executor());
+                context.fireChannelRegistered();
+            }
+
             @Override
             public void channelRead(ChannelHandlerContext context, Object accepted) {
                 Channel channel = (Channel) accepted;

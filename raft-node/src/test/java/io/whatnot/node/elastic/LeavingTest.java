@@ -62,6 +62,34 @@ class LeavingTest {
         });
     }
 
+    /** While a successor takes a leaver's place there are six voters, and a new leader does not know yet who leaves. */
+    @Test
+    void aNewLeaderRemovesNoVoterThatStays() {
+        for (long seed = 1; seed <= 10; seed++) {
+            World world = withGrace(World.Kind.RECORD, seed, 6, 45);
+            SimulatedInstance leaver = world.voters().stream()
+                    .filter(it -> !it.seat.serves())
+                    .toList()
+                    .get((int) seed % 4);
+            var staying = world.running()
+                    .filter(it -> it != leaver)
+                    .map(it -> it.seat.id)
+                    .toList();
+            leaver.leave();
+            world.passUntil(() -> world.lineup().voters().size() == 6);
+            leaver.pause(1_000);
+            SimulatedInstance leader = world.leader().orElseThrow();
+            assertThat(leader.seat.handOver(staying.stream()
+                            .filter(id -> !id.equals(leader.seat.id))
+                            .findFirst()
+                            .orElseThrow()))
+                    .isTrue();
+            world.passUntil(() -> world.lineup().voters().size() == 5);
+
+            assertThat(world.lineup().voters()).containsExactlyInAnyOrderElementsOf(staying);
+        }
+    }
+
     @Test
     void aVoterDoesNotWaitLongerThanItsGracePeriodAllows() {
         World world = withGrace(World.Kind.RECORD, 1, 3, 45);
@@ -71,6 +99,21 @@ class LeavingTest {
 
         assertThat(world.passUntil(() -> old.hasEnded)).isBetween(29_000L, 32_000L);
         assertThat(world.lineup().voters()).hasSize(2);
+    }
+
+    @Test
+    void theLastVoterWaitsForASuccessorThatHasJustCrashed() {
+        World world = withGrace(World.Kind.RECORD, 1, 1, 45);
+        SimulatedInstance old = world.voters().get(0);
+        SimulatedInstance next = world.start();
+        world.passUntil(() -> !world.lineup().learners().isEmpty());
+        next.kill();
+        old.stop();
+        world.pass(7_000);
+        world.restart(next);
+        world.settle();
+
+        assertThat(world.losses).isZero();
     }
 
     @Test

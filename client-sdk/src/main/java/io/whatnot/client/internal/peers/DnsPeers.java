@@ -169,7 +169,7 @@ public final class DnsPeers implements Peers.Dns {
     private UnknownHostException explained(UnknownHostException failure) {
         String reason = Objects.requireNonNullElse(failure.getMessage(), name);
         String checkName = "the name is right, and that it lists instances that are not ready"
-                + " (in Kubernetes: a headless Service with publishNotReadyAddresses)";
+                + " (in Kubernetes: a headless Service with publishNotReadyAddresses). " + Instances.ON_A_LAPTOP;
         String message;
         if (reason.equals(name)) { // the JVM caches a failure without its reason
             message = name + " did not resolve at the last lookup. Check that DNS answers, that " + checkName;

@@ -4,6 +4,9 @@ import io.whatnot.core.wire.Endpoints;
 
 /** The rules for lists of instances, on all built-in platforms. */
 final class Instances {
+    static final String ON_A_LAPTOP =
+            "On a laptop or in a test, use NamespaceManager.local(), or in Spring Boot whatnot.endpoints=local";
+
     static final int COUNT_MAX = 1_000;
 
     private static final int PORT_MAX = 65_534;

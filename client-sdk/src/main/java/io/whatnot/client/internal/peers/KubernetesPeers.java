@@ -21,6 +21,8 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class KubernetesPeers implements Peers.Kubernetes {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final String NOT_FINISHED = "status.phase!=Succeeded,status.phase!=Failed";
+    private static final String NOT_IN_A_POD = "Peers.kubernetes needs a pod, but neither KUBERNETES_SERVICE_HOST nor "
+            + KubernetesOptions.API + " is set. " + Instances.ON_A_LAPTOP;
     private static final Set<String> LISTED_FIELDS = Set.of("items", "metadata", "name", "status", "podIP");
 
     /** What tests replace. */
@@ -117,6 +119,9 @@ public final class KubernetesPeers implements Peers.Kubernetes {
     /** A mistake in the deployment fails the start. An API that is down does not. */
     @Override
     public String ownEndpoint() throws IOException {
+        if (server.isEmpty()) {
+            throw new UnknownAddressException(NOT_IN_A_POD, null);
+        }
         KubernetesApi api = api();
         String reported;
         try {
@@ -298,9 +303,7 @@ public final class KubernetesPeers implements Peers.Kubernetes {
 
     private KubernetesApi api() throws SetupException {
         if (server.isEmpty()) {
-            throw new SetupException("Peers.kubernetes needs a pod, but KUBERNETES_SERVICE_HOST is not set. On a laptop"
-                    + " or in a test, use NamespaceManager.local() instead. To reach Kubernetes from outside, name the"
-                    + " API server in " + KubernetesOptions.API);
+            throw new SetupException(NOT_IN_A_POD);
         }
         String name = namespace.isPresent() ? namespace.get() : account.namespace();
         return new KubernetesApi(server.get(), account, name, surroundings.clock(), surroundings.timeout(), pause);

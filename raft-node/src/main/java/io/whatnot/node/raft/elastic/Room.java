@@ -22,9 +22,9 @@ public record Room(long stateBytesMax, long freeHeapBytes, long freeDiskBytes, S
                     + ". Give it more heap (-Xmx), or delete elements";
         }
         // The next snapshot is written before the last one is deleted.
-        return stateBytes > freeDiskBytes / 2
+        return stateBytes >= freeDiskBytes / 2
                 ? "snapshots need " + size(2 * stateBytes) + ", but its temporary folder has " + size(freeDiskBytes)
-                        + " free. Make room there, or name another folder in the setting data"
+                        + " free. Make room in java.io.tmpdir, make it writable, or name another folder in the setting data"
                 : "";
     }
 

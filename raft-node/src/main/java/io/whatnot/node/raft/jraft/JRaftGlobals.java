@@ -6,7 +6,6 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.util.Platform;
 import com.alipay.sofa.jraft.util.Utils;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
-import com.google.protobuf.GeneratedMessage;
 import io.whatnot.node.raft.Threads;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
@@ -19,7 +18,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Filter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,8 +66,7 @@ public final class JRaftGlobals {
     /** The executors for the answers to appends, one group for each running node. JRaft's default is one static group. */
     private final IdentityHashMap<NodeOptions, ExecutorService[]> senders = new IdentityHashMap<>();
     /** What the next node has to do, because the last one has released everything. */
-    private final List<Change> atFirstStart =
-            new ArrayList<>(List.of(this::hideProtobufWarnings, this::loadJRaft, JRaftGlobals::keepFewThreads));
+    private final List<Change> atFirstStart = new ArrayList<>(List.of(this::loadJRaft, JRaftGlobals::keepFewThreads));
     /** What the last node has to do besides releasing the pools. */
     private final List<Change> atLastStop = new ArrayList<>();
 
@@ -129,24 +126,6 @@ public final class JRaftGlobals {
             }
         }
         changes.clear();
-    }
-
-    /**
-     * Protobuf warns that JRaft's old message classes are open to costly input. They parse only messages of the other
-     * members. The warnings about the application's own classes stay.
-     */
-    private void hideProtobufWarnings() {
-        java.util.logging.Logger protobuf = java.util.logging.Logger.getLogger(GeneratedMessage.class.getName());
-        Filter earlier = protobuf.getFilter();
-        Filter own = warning -> !String.valueOf(warning.getMessage()).contains("in use: " + JRAFT)
-                && (earlier == null || earlier.isLoggable(warning));
-        protobuf.setFilter(own);
-        atLastStop.add(() -> {
-            if (own.equals(protobuf.getFilter())) {
-                protobuf.setFilter(earlier);
-            }
-            atFirstStart.add(this::hideProtobufWarnings);
-        });
     }
 
     private static void keepFewThreads() throws ReflectiveOperationException {
