@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoField;
 
 /** Spares an API server that is overloaded or failing: after such an answer, this process sends it nothing for a while. */
 final class ApiPause {
@@ -35,7 +36,7 @@ final class ApiPause {
         long millis = Math.max(nextMillis, 1_000 * Math.min(askedSeconds, ASKED_SECONDS_MAX));
         from = clock.instant();
         // Many pods fail at the same moment, and must not return at the same moment. The microseconds differ.
-        until = from.plus(Duration.ofMillis(millis + Math.floorMod(from.getNano() / 1_000, millis / 2)));
+        until = from.plus(Duration.ofMillis(millis + Math.floorMod(from.get(ChronoField.MICRO_OF_SECOND), millis / 2)));
         nextMillis = Math.min(2 * nextMillis, GROWN_MILLIS_MAX);
         reason = why;
     }
