@@ -2,6 +2,7 @@ package io.whatnot.node.elastic;
 
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.node.raft.elastic.Generation;
+import io.whatnot.node.raft.elastic.MemberId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -96,7 +97,7 @@ final class Departure {
             return;
         }
         if (self.replica() == Report.Replica.NONE) {
-            over.complete(true);
+            sayFarewell().thenRun(() -> over.complete(true));
         } else if (!isFree()) {
             loop.after(POLL_MILLIS, () -> check(over));
         } else if (loop.now() - listIsFreshAt < 0) {
@@ -118,6 +119,14 @@ final class Departure {
                 loop.after(LIST_MILLIS, () -> check(over));
             });
         }
+    }
+
+    /** Otherwise voters that leave would wait for this instance as long as the platform lists it. */
+    private CompletableFuture<Boolean> sayFarewell() {
+        MemberId leader = self.contact();
+        return leader == null
+                ? CompletableFuture.completedFuture(false)
+                : others.checkIn(leader, self.report()).handle((answer, failure) -> failure == null);
     }
 
     /** The last voter serves the other instances until they have finished their work, and closed their sessions. */

@@ -3,6 +3,7 @@ package io.whatnot.node.elastic;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.node.raft.elastic.InstanceCalls;
+import io.whatnot.node.raft.elastic.MemberId;
 import io.whatnot.node.raft.v1.ElasticMessages.InstanceRequest;
 import io.whatnot.node.raft.v1.ElasticMessages.Verdict;
 import java.time.Duration;
@@ -78,6 +79,12 @@ final class Others {
     CompletableFuture<String> remedyFor(Run run) {
         return loop.platform("remedyFor", () -> platform.remedyFor(run.identity()))
                 .exceptionally(Loop::reason);
+    }
+
+    CompletableFuture<Answer> checkIn(MemberId leader, Report own) {
+        return send(
+                leader.endpoint(),
+                InstanceRequest.newBuilder().setCheckIn(Messages.of(own)).build());
     }
 
     CompletableFuture<Answer> send(String endpoint, InstanceRequest request) {

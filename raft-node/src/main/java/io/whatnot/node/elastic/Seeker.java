@@ -3,7 +3,6 @@ package io.whatnot.node.elastic;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.node.raft.elastic.MemberId;
 import io.whatnot.node.raft.elastic.Seat;
-import io.whatnot.node.raft.v1.ElasticMessages.InstanceRequest;
 import io.whatnot.node.raft.v1.ElasticMessages.Verdict;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -116,11 +115,7 @@ final class Seeker {
     private void checkIn(MemberId leader) {
         long ofStep = step;
         Report sent = self.report();
-        others.send(
-                        leader.endpoint(),
-                        InstanceRequest.newBuilder()
-                                .setCheckIn(Messages.of(sent))
-                                .build())
+        others.checkIn(leader, sent)
                 .whenComplete((answer, failure) -> loop.execute(() -> {
                     if (ofStep != step || isStopped) {
                         return;

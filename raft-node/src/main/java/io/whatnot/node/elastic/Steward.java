@@ -191,7 +191,8 @@ final class Steward {
                 && (report.isLeaving()
                         || own.isLeaving()
                         || !entry.isUpToDate()
-                        || (!lineup.voters().contains(report.id()) && plan.isInFlux()));
+                        || (!lineup.voters().contains(report.id())
+                                && (plan.isInFlux() || lineup.voters().size() < Plan.VOTERS)));
         response.setVerdict(verdict).setCopies(plan.copies()).setAgainMillis((int)
                 (isConcerned ? QUICK_CHECK_IN_MILLIS : CHECK_IN_MILLIS));
         if (report.replica() != Report.Replica.NONE) {

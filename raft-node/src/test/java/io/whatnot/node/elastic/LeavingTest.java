@@ -117,6 +117,21 @@ class LeavingTest {
     }
 
     @Test
+    void nobodyWaitsForAPlainClientThatHasLeftAndIsStillListed() {
+        World world = withGrace(World.Kind.RECORD, 1, 8, 45);
+        SimulatedInstance client = world.running()
+                .filter(it -> !world.lineup().members().contains(it.seat.id))
+                .findAny()
+                .orElseThrow();
+        world.strangers.add(client.endpoint);
+        client.stop();
+        world.pass(500);
+        world.running().filter(it -> !it.seat.serves()).forEach(SimulatedInstance::stop);
+
+        assertThat(world.passUntil(() -> world.running().count() == 1)).isLessThan(5_000);
+    }
+
+    @Test
     void theLastVoterUsesALongGracePeriod() {
         World world = withGrace(World.Kind.RECORD, 1, 1, 90);
         SimulatedInstance old = world.voters().get(0);

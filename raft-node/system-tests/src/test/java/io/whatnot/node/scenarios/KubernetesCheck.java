@@ -123,13 +123,14 @@ public final class KubernetesCheck {
 
         System.out.println("It does if the record was restored from a backup. A write keeps the record's labels.");
         Peers restored = in("a");
-        RecordStore record = restored.recordOf("restored").orElseThrow();
+        RecordStore record = restored.recordOf("shop").orElseThrow();
+        shell("kubectl delete lease whatnot-shop");
         record.create("");
-        shell("kubectl label lease whatnot-restored backup=no");
+        shell("kubectl label lease whatnot-shop backup=no");
         assertThat(record.replace(record.read().orElseThrow(), c.sandbox())).isTrue();
         shell(
                 "kubectl get lease --selector backup=no --output yaml | grep -vE '^ *(uid|resourceVersion):' >$work/backup;"
-                        + " kubectl delete lease whatnot-restored; kubectl create --filename $work/backup");
+                        + " kubectl delete lease whatnot-shop; kubectl create --filename $work/backup");
         assertThat(record.read()).isPresent();
         assertThat(restored.fateOf(fromTheFuture).hasEnded()).isTrue();
     }
