@@ -33,7 +33,8 @@ public final class ApplicationNodes implements NodeStarter {
         } catch (ConfigException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
-        WhatnotNode node = onOwnThread(() -> WhatnotNode.start(config, audit, fatal::accept, FeatureLevel.NEWEST));
+        WhatnotNode node =
+                onOwnThread(() -> WhatnotNode.start(config, audit, fatal::accept, FeatureLevel.NEWEST, false));
         return new EmbeddedNode() {
             @Override
             public List<String> endpoints() {
@@ -75,7 +76,7 @@ public final class ApplicationNodes implements NodeStarter {
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
             }
-            MessageClasses.useOnce();
+            MessageClasses.useAll();
             return start.call();
         });
         Thread thread = new Thread(task, "whatnot-start");

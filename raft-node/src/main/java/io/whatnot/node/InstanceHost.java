@@ -1,6 +1,5 @@
 package io.whatnot.node;
 
-import io.whatnot.core.engine.HeapBudget;
 import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.wire.TlsFiles;
 import io.whatnot.node.config.ConfigException;
@@ -30,7 +29,6 @@ final class InstanceHost implements Host {
     private final int levelMax;
     private final @Nullable TlsFiles tlsFiles;
     private final ElasticHost host;
-    private final RoomGauge room;
     private volatile @Nullable WhatnotNode latest;
     private volatile Supplier<String> waitsFor = () -> "";
 
@@ -63,7 +61,6 @@ final class InstanceHost implements Host {
         this.config = config;
         this.audit = audit;
         this.levelMax = levelMax;
-        this.room = new RoomGauge(config.data(), HeapBudget.own().stateBytes(config.logBytesMax()));
         this.tlsFiles = WhatnotNode.tlsFiles(config);
         ReplicaOptions options = new ReplicaOptions(
                 config.electionTimeoutMillis(),
@@ -72,7 +69,8 @@ final class InstanceHost implements Host {
                 config.snapshotBytes(),
                 config.logBytesMax(),
                 config.digestEntries(),
-                levelMax);
+                levelMax,
+                false);
         try {
             this.host = new ElasticHost(
                     config.cluster(),
@@ -121,7 +119,7 @@ final class InstanceHost implements Host {
 
     @Override
     public Room room() {
-        return room.measure();
+        return host.room();
     }
 
     @Override

@@ -1,22 +1,19 @@
 package io.whatnot.node;
 
-import com.alipay.sofa.jraft.entity.LocalFileMetaOutter;
-import com.alipay.sofa.jraft.entity.LocalStorageOutter;
-import com.alipay.sofa.jraft.entity.RaftOutter;
-import com.alipay.sofa.jraft.entity.codec.v2.LogOutter;
-import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.GeneratedMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.node.raft.jraft.JRaftMessages;
 import io.whatnot.node.raft.v1.ElasticMessages;
 import java.util.List;
 import java.util.logging.Filter;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 
 /**
- * Uses each class of messages once, before a node starts in an application. That has two reasons.
+ * Uses each class of messages before a node starts in an application. That has two reasons.
  *
  * <p>A class whose initializer meets an {@link OutOfMemoryError} is unusable for the life of the JVM, and rare messages are
  * first needed when something goes wrong.
@@ -25,23 +22,13 @@ import java.util.logging.Logger;
  * such messages, so these warnings are dropped. Those about the application's own classes stay.
  */
 final class MessageClasses {
-    private static final List<Class<?>> FILES = List.of(
-            V1.class,
-            ElasticMessages.class,
-            RpcRequests.class,
-            RaftOutter.class,
-            LogOutter.class,
-            LocalStorageOutter.class,
-            LocalFileMetaOutter.class);
-
-    private static boolean areUsed;
+    private static final List<Class<?>> FILES = Stream.concat(
+                    Stream.of(V1.class, ElasticMessages.class), JRaftMessages.FILES.stream())
+            .toList();
 
     private MessageClasses() {}
 
-    static synchronized void useOnce() {
-        if (areUsed) {
-            return;
-        }
+    static synchronized void useAll() {
         Logger protobuf = Logger.getLogger(GeneratedMessage.class.getName());
         Filter earlier = protobuf.getFilter();
         protobuf.setFilter(warning -> !String.valueOf(warning.getMessage()).contains("com.alipay.sofa.jraft.")
@@ -52,7 +39,6 @@ final class MessageClasses {
                     use(type);
                 }
             }
-            areUsed = true;
         } catch (ReflectiveOperationException | InvalidProtocolBufferException e) {
             throw new LinkageError("a class of messages can't be used; check the version of protobuf-java", e);
         } finally {

@@ -5,7 +5,6 @@ import io.whatnot.node.config.ConfigReader;
 import io.whatnot.node.config.NamedFiles;
 import io.whatnot.node.config.NodeConfig;
 import io.whatnot.node.net.TlsLibrary;
-import io.whatnot.node.raft.HeapGauge;
 import io.whatnot.node.raft.log.UsedFlag;
 import io.whatnot.node.raft.recovery.UnsafeRecoveryTool;
 import java.io.IOException;
@@ -128,7 +127,6 @@ public final class NodeMain {
 
     private static void run(NodeConfig config, @Nullable ForcedQuorum quorum, Logger log) throws InterruptedException {
         OutOfMemoryExit.install();
-        HeapGauge.ownWholeHeap();
         CountDownLatch stop = new CountDownLatch(1);
         CompletableFuture<Integer> exitCode = new CompletableFuture<>();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {

@@ -184,7 +184,7 @@ public final class WhatnotNode implements AutoCloseable {
      * @throws IOException if its folder or its addresses can't be used
      */
     public static WhatnotNode start(NodeConfig config, FatalError fatal) throws IOException {
-        return start(config, null, fatal, FeatureLevel.NEWEST);
+        return start(config, null, fatal, FeatureLevel.NEWEST, true);
     }
 
     /**
@@ -195,11 +195,12 @@ public final class WhatnotNode implements AutoCloseable {
      * @throws IOException if its folder or its addresses can't be used
      */
     public static WhatnotNode start(NodeConfig config, FatalError fatal, int levelMax) throws IOException {
-        return start(config, null, fatal, levelMax);
+        return start(config, null, fatal, levelMax, true);
     }
 
-    /** Starts a node inside an application; see {@link io.whatnot.core.embedded.NodeStarter}. */
-    static WhatnotNode start(NodeConfig config, @Nullable Consumer<AuditRecord> audit, FatalError fatal, int levelMax)
+    /** @param ownsHeap false inside an application; see {@link io.whatnot.core.embedded.NodeStarter} */
+    static WhatnotNode start(
+            NodeConfig config, @Nullable Consumer<AuditRecord> audit, FatalError fatal, int levelMax, boolean ownsHeap)
             throws IOException {
         if (Thread.currentThread().isInterrupted()) {
             throw interrupted(null); // the JDK would fail every file access, which looks like a full disk
@@ -212,7 +213,7 @@ public final class WhatnotNode implements AutoCloseable {
                     config,
                     audit,
                     levelMax,
-                    transport -> new RaftLog(raftOptions(config, levelMax, transport), fatal),
+                    transport -> new RaftLog(raftOptions(config, levelMax, transport, ownsHeap), fatal),
                     null);
         } catch (IOException e) {
             throw Thread.currentThread().isInterrupted() ? interrupted(e) : e;
@@ -350,7 +351,8 @@ public final class WhatnotNode implements AutoCloseable {
                 : NodeTransport.tls(files, config.cluster(), tls.clientsShow());
     }
 
-    private static RaftLogOptions raftOptions(NodeConfig config, int levelMax, NodeTransport transport) {
+    private static RaftLogOptions raftOptions(
+            NodeConfig config, int levelMax, NodeTransport transport, boolean ownsHeap) {
         List<RaftMember> members = config.nodes().stream()
                 .map(member -> new RaftMember(member.id(), member.client(), member.raft()))
                 .toList();
@@ -376,7 +378,8 @@ public final class WhatnotNode implements AutoCloseable {
                         ? null
                         : new RaftLogOptions.Gossip(
                                 config.gossip().seeds(), config.gossip().voters()),
-                transport);
+                transport,
+                ownsHeap);
     }
 
     /** The hosts of all known nodes, including nodes that joined later. */

@@ -36,8 +36,10 @@ import io.whatnot.node.raft.elastic.Host;
 import io.whatnot.node.raft.elastic.InstanceCalls;
 import io.whatnot.node.raft.elastic.Lineup;
 import io.whatnot.node.raft.elastic.MemberId;
+import io.whatnot.node.raft.elastic.Room;
 import io.whatnot.node.raft.elastic.Seat;
 import io.whatnot.node.raft.elastic.TemporaryFolder;
+import io.whatnot.node.raft.jraft.JRaftMessages;
 import io.whatnot.node.raft.log.UsedFlag;
 import io.whatnot.node.raft.recovery.UnsafeRecoveryTool;
 import io.whatnot.node.raft.v1.ElasticMessages;
@@ -74,6 +76,8 @@ class ArchitectureTest {
         TemporaryFolder.class,
         Host.class,
         Seat.class,
+        Room.class,
+        JRaftMessages.class,
         InstanceCalls.class,
         MemberId.class,
         Generation.class,
@@ -289,10 +293,12 @@ class ArchitectureTest {
 
     // ---- state and null
 
-    /** Spring Boot 3 replaces our version of Netty with 4.1. */
+    /** Spring Boot 3 replaces our version of Netty with 4.1. {@code Sockets} loads {@code LastingLoops} only with 4.2. */
     @Test
     void eventLoopsNeedNoClassThatIsNewInNetty42() {
         noClasses()
+                .that()
+                .haveNameNotMatching(".*\\.LastingLoops(\\$1)?")
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching("io\\.netty\\..*Io(EventLoop|Handler).*")

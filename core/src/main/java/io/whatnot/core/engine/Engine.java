@@ -33,7 +33,6 @@ import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
-import io.whatnot.core.model.Secret;
 import io.whatnot.core.model.Tracing;
 import io.whatnot.core.model.UnsupportedException;
 import io.whatnot.core.protocol.EntryCodec;
@@ -579,8 +578,13 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     }
 
     @Override
-    public void died(Secret session) {
-        Session open = machine.state().sessions().get(session);
+    public boolean has(ReplicatedLog.SessionKey session) {
+        return machine.state().sessions().get(session.secret()) != null;
+    }
+
+    @Override
+    public void died(ReplicatedLog.SessionKey session) {
+        Session open = machine.state().sessions().get(session.secret());
         if (open != null) {
             proposer.close(open.id());
         }

@@ -274,6 +274,9 @@ public interface ReplicatedLog extends AutoCloseable {
     @Override
     void close();
 
+    /** Names a session to the engine. Unlike its id, this is known before the session opens, and no cluster repeats it. */
+    record SessionKey(Secret secret) {}
+
     /** The context of an entry that this node appended. */
     interface Context {
         /** The entry will not be applied with this context. It may still be applied without it, or never. */
@@ -382,7 +385,12 @@ public interface ReplicatedLog extends AutoCloseable {
         }
 
         /** The process with this session has ended for ever. A leader closes the session for it. For any thread. */
-        default void died(Secret session) {}
+        default void died(SessionKey session) {}
+
+        /** Whether the state has this session. For any thread. */
+        default boolean has(SessionKey session) {
+            return false;
+        }
 
         /** The current state, for a snapshot. Holding it costs nothing. */
         State image();

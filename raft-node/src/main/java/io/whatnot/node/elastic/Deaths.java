@@ -1,6 +1,6 @@
 package io.whatnot.node.elastic;
 
-import io.whatnot.core.model.Secret;
+import io.whatnot.core.engine.ReplicatedLog.SessionKey;
 import io.whatnot.core.platform.Platform;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -38,13 +38,13 @@ final class Deaths {
     /** A process with a session. */
     private final class Holder {
         final Run run;
-        final Secret session;
+        final SessionKey session;
         final long heardAt = loop.now();
         long askedAt = loop.longAgo();
         boolean isAsked;
         boolean isDead;
 
-        Holder(Run run, Secret session) {
+        Holder(Run run, SessionKey session) {
             this.run = run;
             this.session = session;
         }
@@ -64,7 +64,7 @@ final class Deaths {
     }
 
     void heard(Report report) {
-        Secret session = report.session();
+        SessionKey session = report.session();
         long process = report.run().process();
         if (session == null || report.run().identity().equals(Platform.Identity.UNKNOWN)) {
             return;

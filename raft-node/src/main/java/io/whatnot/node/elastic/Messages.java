@@ -1,5 +1,6 @@
 package io.whatnot.node.elastic;
 
+import io.whatnot.core.engine.ReplicatedLog.SessionKey;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.core.wire.Endpoints;
@@ -56,6 +57,7 @@ final class Messages {
                         .setPatienceMillis(times.patienceMillis())
                         .setLeftMillis(times.leftMillis())));
         Optional.ofNullable(report.session())
+                .map(SessionKey::secret)
                 .ifPresent(secret -> message.setSession(
                         SessionSecret.newBuilder().setHigh(secret.high()).setLow(secret.low())));
         Optional.ofNullable(report.generation()).map(Messages::of).ifPresent(message::setGeneration);
@@ -103,7 +105,7 @@ final class Messages {
                         : null,
                 message.getStrained(),
                 message.getObstacle(),
-                message.hasSession() ? new Secret(secret.getHigh(), secret.getLow()) : null);
+                message.hasSession() ? new SessionKey(new Secret(secret.getHigh(), secret.getLow())) : null);
     }
 
     static InstanceRun of(Run run) {

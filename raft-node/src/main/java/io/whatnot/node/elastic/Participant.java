@@ -1,5 +1,6 @@
 package io.whatnot.node.elastic;
 
+import io.whatnot.core.engine.ReplicatedLog.SessionKey;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.platform.Platform;
@@ -107,7 +108,7 @@ final class Participant {
     }
 
     void sessionIs(Secret session) {
-        self.sessionIs(session);
+        self.sessionIs(new SessionKey(session));
         if (self.contact() != null) {
             seeker.wake();
         }

@@ -1,7 +1,6 @@
 package io.whatnot.node.elastic;
 
 import io.whatnot.node.raft.elastic.Lineup;
-import io.whatnot.node.raft.elastic.MemberNames;
 import io.whatnot.node.raft.elastic.Seat;
 import org.jspecify.annotations.Nullable;
 
@@ -75,8 +74,7 @@ final class Readiness {
         }
         if (!hasData) {
             return "it is copying the data, and has " + self.status().appliedIndex() + " of " + leader.appliedIndex()
-                    + " entries. If that does not grow, check that the leader can reach it at "
-                    + MemberNames.raftEndpoint(self.id().endpoint());
+                    + " entries. If that does not grow, check that the leader can reach both of its ports";
         }
         return lineup.voters().contains(self.id()) || hasAllVoters || loop.now() - hasDataSince >= VOTE_MILLIS
                 ? ""

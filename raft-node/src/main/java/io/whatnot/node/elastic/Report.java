@@ -1,6 +1,6 @@
 package io.whatnot.node.elastic;
 
-import io.whatnot.core.model.Secret;
+import io.whatnot.core.engine.ReplicatedLog.SessionKey;
 import io.whatnot.node.raft.elastic.Generation;
 import io.whatnot.node.raft.elastic.MemberId;
 import io.whatnot.node.raft.elastic.Seat;
@@ -34,7 +34,7 @@ record Report(
         @Nullable LeaveTimes leaveTimes,
         boolean isStrained,
         String obstacle,
-        @Nullable Secret session) {
+        @Nullable SessionKey session) {
     /**
      * The time that a leaving instance has from now on.
      *

@@ -1,6 +1,6 @@
 package io.whatnot.node.elastic;
 
-import io.whatnot.core.model.Secret;
+import io.whatnot.core.engine.ReplicatedLog.SessionKey;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.node.raft.elastic.Generation;
 import io.whatnot.node.raft.elastic.Host;
@@ -62,7 +62,7 @@ final class Self {
     private String whyAnonymous = "";
     private Room room = Room.AMPLE;
     private long droppedBytes;
-    private @Nullable Secret session;
+    private @Nullable SessionKey session;
 
     /** As the last leader has reported it. */
     private Seat.Status leaders = Seat.Status.EMPTY;
@@ -230,7 +230,7 @@ final class Self {
         room = measured;
     }
 
-    void sessionIs(Secret ofClient) {
+    void sessionIs(SessionKey ofClient) {
         session = ofClient;
     }
 

@@ -1,6 +1,6 @@
 package io.whatnot.node.elastic;
 
-import io.whatnot.core.model.Secret;
+import io.whatnot.core.engine.ReplicatedLog.SessionKey;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.node.raft.elastic.Generation;
 import io.whatnot.node.raft.elastic.Lineup;
@@ -230,7 +230,7 @@ final class Steward {
                 .anyMatch(entry -> entry.wasCalledLately() || entry.report().replica() != Report.Replica.NONE);
         return missesSuccessor
                 || roster.present().anyMatch(entry -> {
-                    Secret session = entry.report().session();
+                    SessionKey session = entry.report().session();
                     return entry.keepsData() || (session != null && self.seat().hasSession(session));
                 });
     }

@@ -1,6 +1,5 @@
 package io.whatnot.node.raft;
 
-import io.whatnot.core.engine.HeapBudget;
 import io.whatnot.core.engine.ReplicatedLog;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -27,15 +26,17 @@ public final class HeapGauge {
     /** The leader asks for each request, and a measurement is expensive. So requests share one for this long. */
     private static final long READING_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** The state is a real part of the heap from an eighth on. */
+    private static final int REAL_PART = 8;
+
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(30);
     private static final long PAUSE_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
     private record Reading(ReplicatedLog.Memory memory, long nanos) {}
 
-    private static volatile boolean isServer;
-
     private final long logBytes;
+    private final boolean ownsHeap;
     private final LongSupplier stateBytes;
     private final Executor collector;
     private final LongSupplier nanoTime;
@@ -46,9 +47,10 @@ public final class HeapGauge {
     private long pauseNanos = PAUSE_NANOS_MIN;
 
     /** @param logBytes the maximum heap size of the log; 0 if the log is on disk */
-    HeapGauge(long logBytes, LongSupplier stateBytes) {
+    HeapGauge(long logBytes, boolean ownsHeap, LongSupplier stateBytes) {
         this(
                 logBytes,
+                ownsHeap,
                 stateBytes,
                 task -> {
                     Thread thread = new Thread(task, "whatnot-collection");
@@ -59,17 +61,13 @@ public final class HeapGauge {
     }
 
     /** @param collector runs the requested garbage collections, which may be slow */
-    HeapGauge(long logBytes, LongSupplier stateBytes, Executor collector, LongSupplier nanoTime) {
+    HeapGauge(long logBytes, boolean ownsHeap, LongSupplier stateBytes, Executor collector, LongSupplier nanoTime) {
+        this.ownsHeap = ownsHeap;
         this.stateBytes = stateBytes;
         this.logBytes = logBytes;
         this.collector = collector;
         this.nanoTime = nanoTime;
         this.nextNanos = nanoTime.getAsLong();
-    }
-
-    /** Declares that this process runs nothing but a node. */
-    public static void ownWholeHeap() {
-        isServer = true;
     }
 
     /** The heap as it was at most 20 ms ago. */
@@ -84,9 +82,10 @@ public final class HeapGauge {
     }
 
     private ReplicatedLog.Memory measure() {
-        boolean counts = isServer || stateBytes.getAsLong() >= HeapBudget.own().leastStateBytes();
+        boolean counts =
+                ownsHeap || stateBytes.getAsLong() >= Runtime.getRuntime().maxMemory() / REAL_PART;
         int percent = counts ? usedPercent() : 0;
-        if (isServer && isCollectionDue(percent)) {
+        if (ownsHeap && isCollectionDue(percent)) {
             collector.execute(System::gc);
         }
         return new ReplicatedLog.Memory(Runtime.getRuntime().maxMemory(), logBytes, percent);

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param autopilotDeadMillis how long a voter may be silent before a learner replaces it; 0: never replace it
  * @param gossip how the node discovers other nodes; null if the settings list them
  * @param transport how connections between nodes are secured
+ * @param ownsHeap false in an application, whose heap the node shares
  */
 public record RaftLogOptions(
         String cluster,
@@ -48,7 +49,8 @@ public record RaftLogOptions(
         boolean join,
         long autopilotDeadMillis,
         @Nullable Gossip gossip,
-        NodeTransport transport) {
+        NodeTransport transport,
+        boolean ownsHeap) {
     public RaftLogOptions {
         members = List.copyOf(members);
     }
@@ -73,7 +75,8 @@ public record RaftLogOptions(
                 snapshotBytes,
                 logBytesMax,
                 digestEntries,
-                levelMax);
+                levelMax,
+                ownsHeap);
     }
 
     /** This node's name and advertised endpoints. */

@@ -90,7 +90,9 @@ public final class Replica implements AutoCloseable {
         this.notices = new CommitNotices(port.scheduler());
         this.heap = new HeapGauge(
                 // The log is cut at each snapshot, so it reaches its bound only if snapshots take very long.
-                store.isOnDisk() ? 0 : Math.min(options.logBytesMax(), 3 * options.snapshotBytes()), this::stateBytes);
+                store.isOnDisk() ? 0 : Math.min(options.logBytesMax(), 3 * options.snapshotBytes()),
+                options.ownsHeap(),
+                this::stateBytes);
         this.leaderChanges = new LeaderChanges(options.electionTimeoutMillis());
         this.digests = new ReplicaDigests(
                 rules.self(),

@@ -7,4 +7,5 @@ public record ReplicaOptions(
         long snapshotBytes,
         long logBytesMax,
         long digestEntries,
-        int levelMax) {}
+        int levelMax,
+        boolean ownsHeap) {}

@@ -1,6 +1,7 @@
 package io.whatnot.node.elastic;
 
 import io.whatnot.core.embedded.ElasticNode;
+import io.whatnot.core.engine.ReplicatedLog.SessionKey;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.core.time.Scheduler;
@@ -43,7 +44,7 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
     boolean hasOtherSecret;
     boolean isCutOff;
     Room room = Room.AMPLE;
-    Secret session;
+    SessionKey session;
 
     /** How many entries it can take in a round. */
     long entriesPerRound = Integer.MAX_VALUE;
@@ -90,9 +91,9 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
     }
 
     void openSession() {
-        session = new Secret(world.random.nextLong(), 0);
+        session = new SessionKey(new Secret(world.random.nextLong(), 0));
         world.sessions.add(session);
-        schedule(0, () -> participant.sessionIs(session));
+        schedule(0, () -> participant.sessionIs(session.secret()));
     }
 
     ElasticNode.Condition condition() {

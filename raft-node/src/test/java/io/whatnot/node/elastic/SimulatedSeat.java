@@ -3,7 +3,7 @@ package io.whatnot.node.elastic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Sets;
-import io.whatnot.core.model.Secret;
+import io.whatnot.core.engine.ReplicatedLog.SessionKey;
 import io.whatnot.node.raft.elastic.Generation;
 import io.whatnot.node.raft.elastic.Lineup;
 import io.whatnot.node.raft.elastic.MemberId;
@@ -139,12 +139,12 @@ final class SimulatedSeat implements Seat {
     }
 
     @Override
-    public boolean hasSession(Secret session) {
+    public boolean hasSession(SessionKey session) {
         return world.sessions.contains(session);
     }
 
     @Override
-    public void endSession(Secret session) {
+    public void endSession(SessionKey session) {
         if (serves()) {
             world.sessionEnded(session);
         }

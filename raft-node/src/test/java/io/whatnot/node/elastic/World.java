@@ -3,9 +3,9 @@ package io.whatnot.node.elastic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Sets;
+import io.whatnot.core.engine.ReplicatedLog.SessionKey;
 import io.whatnot.core.engine.VirtualScheduler;
 import io.whatnot.core.model.Revision;
-import io.whatnot.core.model.Secret;
 import io.whatnot.node.raft.elastic.Generation;
 import io.whatnot.node.raft.elastic.Lineup;
 import io.whatnot.node.raft.elastic.MemberId;
@@ -61,7 +61,7 @@ final class World {
     /** The platform kills an instance so long after it has told it to stop; null if it waits, and names no time. */
     Duration grace;
 
-    final Set<Secret> sessions = new HashSet<>();
+    final Set<SessionKey> sessions = new HashSet<>();
 
     /** How often a leader has committed without a write that was acknowledged. */
     int lostWrites;
@@ -221,7 +221,7 @@ final class World {
         }
     }
 
-    void sessionEnded(Secret session) {
+    void sessionEnded(SessionKey session) {
         assertThat(lies || running().noneMatch(it -> session.equals(it.session)))
                 .as("only the session of a dead process is ended")
                 .isTrue();

@@ -118,7 +118,7 @@ final class BrokenStreamTest {
                 List.of(new NodeLevels(
                         "n2",
                         FeatureLevel.NEWEST,
-                        new HeapGauge(0, () -> 0),
+                        new HeapGauge(0, true, () -> 0),
                         () -> 0,
                         List::of,
                         leader,

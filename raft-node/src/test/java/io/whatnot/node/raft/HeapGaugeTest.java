@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 final class HeapGaugeTest {
     private final AtomicLong nanos = new AtomicLong(-5);
-    private final HeapGauge gauge = new HeapGauge(0, () -> 0, Runnable::run, nanos::get);
+    private final HeapGauge gauge = new HeapGauge(0, true, () -> 0, Runnable::run, nanos::get);
 
     private boolean after(long seconds, int percent) {
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(seconds));

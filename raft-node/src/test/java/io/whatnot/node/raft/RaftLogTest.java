@@ -144,7 +144,8 @@ final class RaftLogTest {
                         false,
                         0,
                         null,
-                        NodeTransport.PLAIN_TEXT),
+                        NodeTransport.PLAIN_TEXT,
+                        true),
                 why -> {});
         logs.add(log);
         return log;
@@ -356,7 +357,8 @@ final class RaftLogTest {
                             false,
                             0,
                             null,
-                            NodeTransport.PLAIN_TEXT));
+                            NodeTransport.PLAIN_TEXT,
+                            true));
             startAmong(nodes, member.name());
         }
         return nodes;
@@ -518,7 +520,8 @@ final class RaftLogTest {
                         true,
                         0,
                         null,
-                        NodeTransport.PLAIN_TEXT),
+                        NodeTransport.PLAIN_TEXT,
+                        true),
                 why -> {});
         logs.add(joins);
         start(joins);
@@ -681,7 +684,8 @@ final class RaftLogTest {
                 false,
                 0,
                 null,
-                NodeTransport.PLAIN_TEXT);
+                NodeTransport.PLAIN_TEXT,
+                true);
 
         assertThatThrownBy(() -> new RaftLog(options, why -> {}))
                 .isInstanceOf(IOException.class)

@@ -207,7 +207,8 @@ public final class RaftTargets {
                         false,
                         0,
                         null,
-                        NodeTransport.PLAIN_TEXT);
+                        NodeTransport.PLAIN_TEXT,
+                        true);
                 RaftLog log = new RaftLog(options, why -> {
                     throw new AssertionError(why);
                 });
@@ -258,7 +259,7 @@ public final class RaftTargets {
                                 new NodeLevels(
                                         "n1",
                                         FeatureLevel.NEWEST,
-                                        new HeapGauge(0, () -> 0),
+                                        new HeapGauge(0, true, () -> 0),
                                         () -> 0,
                                         List::of,
                                         client,

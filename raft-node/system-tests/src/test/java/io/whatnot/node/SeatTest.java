@@ -14,9 +14,9 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
 import io.whatnot.client.SubtreeCache;
 import io.whatnot.core.engine.Engine;
+import io.whatnot.core.engine.ReplicatedLog.SessionKey;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Revision;
-import io.whatnot.core.model.Secret;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.state.State;
@@ -202,7 +202,8 @@ final class SeatTest {
         put.get();
 
         one.seat.pauseWrites(true);
-        Secret session = engine.state().sessions().require(held.id().session()).secret();
+        SessionKey session = new SessionKey(
+                engine.state().sessions().require(held.id().session()).secret());
         assertThat(one.seat.hasSession(session)).isTrue();
         one.seat.endSession(session);
         assertThat(held.lost().get()).isEqualTo(LossReason.SESSION_ENDED);

@@ -1,5 +1,6 @@
 package io.whatnot.node.raft.elastic;
 
+import io.whatnot.core.engine.ReplicatedLog.Memory;
 import io.whatnot.node.net.NodeTransport;
 import io.whatnot.node.raft.NodeLog;
 import io.whatnot.node.raft.RaftPort;
@@ -9,8 +10,8 @@ import io.whatnot.node.raft.transport.RaftRpcServer;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The part of a {@link Host} that needs JRaft. Its port stays bound from its creation until it is closed. */
-public final class ElasticHost implements AutoCloseable {
+/** A host on JRaft. Its port stays bound from its creation until it is closed. */
+public final class ElasticHost implements Host {
     /** What to do if one of an instance's ports can't be used. */
     public static final String PORT_REMEDY = "An instance needs the port of its address and the next one. Set"
             + " WHATNOT_ADDRESS to host:port, with a host of this machine where both are free";
@@ -30,6 +31,7 @@ public final class ElasticHost implements AutoCloseable {
     private final RaftPort port;
     private final RaftRpcClient client;
     private final PortCalls calls;
+    private final RoomGauge room;
 
     /**
      * Begins to listen for the other instances.
@@ -50,6 +52,8 @@ public final class ElasticHost implements AutoCloseable {
         this.options = options;
         this.folder = folder;
         this.nodes = nodes;
+        Memory heap = new Memory(Runtime.getRuntime().maxMemory(), options.logBytesMax(), 0);
+        this.room = new RoomGauge(folder, heap.stateBytesMax());
         this.port = new RaftPort(cluster + SUFFIX, listen, transport);
         this.client = port.newClient(endpoint + " (instance)");
         this.calls = new PortCalls(client);
@@ -62,11 +66,17 @@ public final class ElasticHost implements AutoCloseable {
         }
     }
 
+    @Override
     public InstanceCalls calls() {
         return calls;
     }
 
-    /** See {@link Host#open}. */
+    @Override
+    public Room room() {
+        return room.measure();
+    }
+
+    @Override
     public Seat open(MemberId id, Seat.Owner owner) throws IOException {
         return new RaftSeat(id, owner, options, port, folder, nodes);
     }

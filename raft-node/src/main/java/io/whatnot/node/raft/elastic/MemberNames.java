@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Converts between ids and the names in Raft configurations, which have the port for instances; see {@link PeerIds}. */
-public final class MemberNames {
+final class MemberNames {
     private MemberNames() {}
 
     static String of(MemberId id) {
@@ -35,7 +35,7 @@ public final class MemberNames {
     }
 
     /** Where the instance with this endpoint for clients listens for the other instances. */
-    public static String raftEndpoint(String endpoint) {
+    static String raftEndpoint(String endpoint) {
         return Endpoints.host(endpoint) + ":" + (Endpoints.port(endpoint) + 1);
     }
 }

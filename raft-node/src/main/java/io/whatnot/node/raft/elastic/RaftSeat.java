@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.LogId;
-import io.whatnot.core.model.Secret;
+import io.whatnot.core.engine.ReplicatedLog.SessionKey;
 import io.whatnot.core.state.State;
 import io.whatnot.node.raft.RaftPort;
 import io.whatnot.node.raft.Replica;
@@ -229,12 +229,12 @@ final class RaftSeat implements Seat {
     }
 
     @Override
-    public boolean hasSession(Secret session) {
-        return log.engine().image().sessions().get(session) != null;
+    public boolean hasSession(SessionKey session) {
+        return log.engine().has(session);
     }
 
     @Override
-    public void endSession(Secret session) {
+    public void endSession(SessionKey session) {
         log.engine().died(session);
     }
 

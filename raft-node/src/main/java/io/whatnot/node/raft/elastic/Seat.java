@@ -1,7 +1,7 @@
 package io.whatnot.node.raft.elastic;
 
 import io.whatnot.core.engine.RecordKeeper;
-import io.whatnot.core.model.Secret;
+import io.whatnot.core.engine.ReplicatedLog.SessionKey;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -47,10 +47,10 @@ public interface Seat extends AutoCloseable {
     void pauseWrites(boolean isPaused);
 
     /** Whether its state has this session. */
-    boolean hasSession(Secret session);
+    boolean hasSession(SessionKey session);
 
     /** Closes the session of a process that has ended, if this seat leads. Does not wait for the commit. */
-    void endSession(Secret session);
+    void endSession(SessionKey session);
 
     /** Stops at once, and drops the data. */
     @Override

@@ -81,7 +81,8 @@ final class DataFolderTest {
                         false,
                         0,
                         null,
-                        NodeTransport.PLAIN_TEXT),
+                        NodeTransport.PLAIN_TEXT,
+                        true),
                 fatal::add);
         open = opened;
         return opened;

@@ -1,7 +1,6 @@
-package io.whatnot.node;
+package io.whatnot.node.raft.elastic;
 
 import io.whatnot.node.raft.HeapGauge;
-import io.whatnot.node.raft.elastic.Room;
 import java.io.File;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;

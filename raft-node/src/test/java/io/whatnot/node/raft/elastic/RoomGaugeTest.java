@@ -1,4 +1,4 @@
-package io.whatnot.node;
+package io.whatnot.node.raft.elastic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
