@@ -21,21 +21,21 @@ final class CacheHandle implements Cache {
     /** Leaves room for decorators and proxies of the cache. */
     private static final int ASPECT_DEPTH_MAX = 32;
 
-    /** @param transaction that of the thread that has missed */
+    /** @param scope that of the thread that has missed */
     private record Miss(
             Object key,
             Lookup<ValueWrapper> lookup,
-            @Nullable CacheTransaction transaction) {}
+            @Nullable CacheScope scope) {}
 
     private final NamedCache cache;
-    private final Supplier<@Nullable CacheTransaction> transactions;
+    private final Supplier<@Nullable CacheScope> scopes;
 
     private boolean hasMissed;
     private @Nullable Miss awaitingPut;
 
-    CacheHandle(NamedCache cache, Supplier<@Nullable CacheTransaction> transactions) {
+    CacheHandle(NamedCache cache, Supplier<@Nullable CacheScope> scopes) {
         this.cache = cache;
-        this.transactions = transactions;
+        this.scopes = scopes;
     }
 
     @Override
@@ -75,23 +75,22 @@ final class CacheHandle implements Cache {
     }
 
     private @Nullable ValueWrapper readForPut(Object key, Lookup<ValueWrapper> lookup) {
-        CacheTransaction transaction = transactions.get();
-        ValueWrapper hit = read(key, lookup, transaction);
+        CacheScope scope = scopes.get();
+        ValueWrapper hit = read(key, lookup, scope);
         if (hit == null && isCalledByAspect()) {
-            awaitPut(new Miss(key, lookup, transaction));
+            awaitPut(new Miss(key, lookup, scope));
         }
         return hit;
     }
 
-    private @Nullable ValueWrapper read(
-            Object key, Lookup<ValueWrapper> lookup, @Nullable CacheTransaction transaction) {
-        if (transaction != null && transaction.evicts(cache, key)) {
+    private @Nullable ValueWrapper read(Object key, Lookup<ValueWrapper> lookup, @Nullable CacheScope scope) {
+        if (scope != null && scope.evicts(cache, key)) {
             return null;
         }
         if (lookup.isHit()) {
             return lookup.value();
         }
-        return transaction == null ? null : transaction.loaded(cache, key);
+        return scope == null ? null : scope.loaded(cache, key);
     }
 
     /** Other callers may miss, change the data, and put the new value. Storing that would leave the old one in other processes. */
@@ -121,21 +120,32 @@ final class CacheHandle implements Cache {
     @Override
     @SuppressWarnings("unchecked") // Spring's caches have no type of values
     public <T> @Nullable T get(Object key, Callable<T> loader) {
-        CacheTransaction transaction = transactions.get();
-        if (transaction == null) {
-            return (T) cache.entries()
-                    .get(key, missed -> new SimpleValueWrapper(load(key, loader)))
-                    .get();
-        }
-        // A transaction has its own view of the data, so it shares no load.
+        CacheScope scope = scopes.get();
         Lookup<ValueWrapper> lookup = cache.entries().lookup(key);
-        ValueWrapper hit = read(key, lookup, transaction);
+        ValueWrapper hit = read(key, lookup, scope);
         if (hit != null) {
             return (T) hit.get();
         }
-        Object value = load(key, loader);
-        transaction.offer(cache, key, lookup, value);
-        return (T) value;
+        return (T) cache.turns()
+                .take(
+                        key,
+                        hasWaited -> loadInTurn(key, hasWaited ? cache.entries().lookup(key) : lookup, scope, loader))
+                .get();
+    }
+
+    private ValueWrapper loadInTurn(
+            Object key, Lookup<ValueWrapper> lookup, @Nullable CacheScope scope, Callable<?> loader) {
+        ValueWrapper hit = read(key, lookup, scope);
+        if (hit != null) {
+            return hit;
+        }
+        ValueWrapper loaded = new SimpleValueWrapper(load(key, loader));
+        if (scope == null) {
+            lookup.store(loaded);
+        } else {
+            scope.offer(cache, key, lookup, loaded.get());
+        }
+        return loaded;
     }
 
     private static @Nullable Object load(Object key, Callable<?> loader) {
@@ -152,17 +162,17 @@ final class CacheHandle implements Cache {
     @Override
     @SuppressWarnings("unchecked") // Spring's caches have no type of values
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
-        CacheTransaction transaction = transactions.get();
+        CacheScope scope = scopes.get();
         Lookup<ValueWrapper> lookup = cache.entries().lookupNow(key);
-        ValueWrapper hit = read(key, lookup, transaction);
+        ValueWrapper hit = read(key, lookup, scope);
         if (hit != null) {
             return (CompletableFuture<T>) CompletableFuture.completedFuture(hit.get());
         }
-        if (transaction == null) {
+        if (scope == null) {
             return (CompletableFuture<T>) cache.loadOnce(key, lookup, loader);
         }
         return loader.get().thenApply(value -> {
-            transaction.offer(cache, key, lookup, value);
+            scope.offer(cache, key, lookup, value);
             return value;
         });
     }
@@ -173,17 +183,20 @@ final class CacheHandle implements Cache {
     public void put(Object key, @Nullable Object value) {
         Miss miss = takeMiss(key);
         if (miss == null) {
+            if (!isCalledByAspect()) {
+                cache.warnOfPut();
+            }
             evict(key);
             return;
         }
-        CacheTransaction current = transactions.get();
-        if (current != null && !current.equals(miss.transaction)) {
-            return; // a future or a Mono was completed in a transaction, whose data it may show
+        CacheScope current = scopes.get();
+        if (current != null && !current.equals(miss.scope)) {
+            return; // a future or a Mono was completed in another scope, whose data it may show
         }
-        if (miss.transaction == null) {
+        if (miss.scope == null) {
             miss.lookup.store(new SimpleValueWrapper(value));
         } else {
-            miss.transaction.offer(cache, key, miss.lookup, value);
+            miss.scope.offer(cache, key, miss.lookup, value);
         }
     }
 
@@ -225,7 +238,7 @@ final class CacheHandle implements Cache {
 
     /** Returns false if no transaction is running. A null key stands for all keys. */
     private boolean evictAfterTransaction(@Nullable Object key) {
-        CacheTransaction transaction = transactions.get();
-        return transaction != null && transaction.evictAtEnd(cache, key);
+        CacheScope scope = scopes.get();
+        return scope != null && scope.evictAtEnd(cache, key);
     }
 }

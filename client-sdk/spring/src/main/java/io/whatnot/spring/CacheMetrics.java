@@ -30,6 +30,11 @@ final class CacheMetrics implements MeterBinder {
         counter("whatnot.cache.misses.unleased", cache, Stats::loadsWithoutLease)
                 .description("Misses that could store nothing, because this process had no lease")
                 .register(registry);
+        FunctionCounter.builder("whatnot.cache.misses.unproven", cache, NamedCache::unproven)
+                .tag("cache", cache.name())
+                .description(
+                        "Misses that stored nothing, because their transaction or session might be older than the lease")
+                .register(registry);
         Gauge.builder("whatnot.cache.size", cache, of(Stats::size))
                 .tag("cache", cache.name())
                 .description("The approximate number of entries in this process")

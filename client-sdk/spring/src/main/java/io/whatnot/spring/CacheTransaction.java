@@ -13,7 +13,7 @@ import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.support.SimpleValueWrapper;
 
 /** The evictions and the loaded values that wait for the end of a database transaction. Futures reach it from other threads. */
-final class CacheTransaction {
+final class CacheTransaction implements CacheScope {
     /** For each cache. Beyond it, evictions clear the cache, and loaded values are dropped. */
     static final int KEYS_MAX = 1_000;
 
@@ -27,29 +27,37 @@ final class CacheTransaction {
     }
 
     private final OptionalLong beganNanos;
+    private final @Nullable CacheTransaction suspended;
     private final Map<NamedCache, Pending> caches = new LinkedHashMap<>();
     private boolean hasEnded;
 
-    /** @param beganNanos a {@link System#nanoTime} before the transaction took its snapshot; empty if none is known */
-    CacheTransaction(OptionalLong beganNanos) {
+    /**
+     * @param beganNanos a {@link System#nanoTime} before any of its sources read anything; empty if none is known
+     * @param suspended the transaction around it. If that is of another manager, it still has its connection, so a change may be part
+     *     of that one
+     */
+    CacheTransaction(OptionalLong beganNanos, @Nullable CacheTransaction suspended) {
         this.beganNanos = beganNanos;
+        this.suspended = suspended;
     }
 
-    /** Whether the transaction has changed the data of the key, so that the cache has an older value. */
-    synchronized boolean evicts(NamedCache cache, Object key) {
+    @Override
+    public synchronized boolean evicts(NamedCache cache, Object key) {
         Pending pending = caches.get(cache);
-        return pending != null && (pending.evictsAll || pending.evictions.contains(key));
+        return (pending != null && (pending.evictsAll || pending.evictions.contains(key)))
+                || (suspended != null && suspended.evicts(cache, key));
     }
 
-    /** What this transaction has loaded for the key, unless an eviction has come since. */
-    synchronized @Nullable ValueWrapper loaded(NamedCache cache, Object key) {
+    @Override
+    public synchronized @Nullable ValueWrapper loaded(NamedCache cache, Object key) {
         Pending pending = caches.get(cache);
         Loaded loaded = pending == null ? null : pending.loads.get(key);
         return loaded != null && loaded.miss.canStore() ? loaded.value : null;
     }
 
     /** Keeps a loaded value until the commit, because it may show changes that are never committed. */
-    synchronized void offer(NamedCache cache, Object key, Lookup<ValueWrapper> miss, @Nullable Object value) {
+    @Override
+    public synchronized void offer(NamedCache cache, Object key, Lookup<ValueWrapper> miss, @Nullable Object value) {
         if (!hasEnded && !evicts(cache, key)) {
             Map<Object, Loaded> loads = pending(cache).loads;
             if (loads.size() < KEYS_MAX) {
@@ -58,8 +66,11 @@ final class CacheTransaction {
         }
     }
 
-    /** Returns false if the transaction has ended, so that the caller must evict. A null key stands for all keys. */
-    synchronized boolean evictAtEnd(NamedCache cache, @Nullable Object key) {
+    @Override
+    public synchronized boolean evictAtEnd(NamedCache cache, @Nullable Object key) {
+        if (suspended != null) {
+            suspended.evictAtEnd(cache, key);
+        }
         if (hasEnded) {
             return false;
         }
@@ -96,7 +107,11 @@ final class CacheTransaction {
             try {
                 evict(entry.getKey(), entry.getValue());
                 if (hasCommitted) {
-                    entry.getValue().loads.values().forEach(this::store);
+                    entry.getValue()
+                            .loads
+                            .values()
+                            .forEach(loaded ->
+                                    entry.getKey().storeIfUnwrittenSince(beganNanos, loaded.miss, loaded.value));
                 }
             } catch (WhatnotException e) {
                 if (failure == null) {
@@ -123,13 +138,6 @@ final class CacheTransaction {
             cache.entries().invalidateAll();
         } else {
             cache.entries().invalidateAll(pending.evictions);
-        }
-    }
-
-    /** The value may be as old as the transaction's snapshot, so an eviction before the miss counts too. */
-    private void store(Loaded loaded) {
-        if (beganNanos.isPresent() && loaded.miss.isUnwrittenSince(beganNanos.getAsLong())) {
-            loaded.miss.store(loaded.value);
         }
     }
 

@@ -31,8 +31,10 @@ import org.springframework.util.ClassUtils;
  *
  * <p><b>In a transaction,</b> evictions run at its end, also after a rollback. Until then its thread does not read these keys from the
  * cache. Loaded values are stored after the commit, if no eviction can have come since the transaction began. The manager learns that
- * time from the transaction managers that are beans; in other transactions it stores nothing. It can't see reactive transactions, nor
- * the age of entities in a persistence context that outlasts transactions ({@code spring.jpa.open-in-view}).
+ * time from the transaction managers that are beans; in other transactions it stores nothing. It can't see reactive transactions.
+ * The same holds for a persistence context that outlasts transactions ({@code spring.jpa.open-in-view}), whose age the starter takes from
+ * the web request. Under {@code SUPPORTS} or {@code NOT_SUPPORTED} without a transaction, and inside a transaction of another manager, it
+ * stores nothing.
  *
  * <p><b>Keys</b> may be of any class. Those without a {@linkplain io.whatnot.cache.KeyText text} are evicted together. Arguments in a
  * {@code SimpleKey} count one by one, and may be arrays.
@@ -45,8 +47,7 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
     private final Namespace namespace;
     private final int cachesMax;
     private final BiConsumer<String, CoherentCache.Builder<Object>> options;
-    private final Supplier<@Nullable CacheTransaction> transactions =
-            HAS_TRANSACTIONS ? SpringTransactions::current : () -> null;
+    private final Supplier<@Nullable CacheScope> scopes = HAS_TRANSACTIONS ? SpringTransactions::current : () -> null;
 
     private final Map<String, NamedCache> caches = new ConcurrentHashMap<>();
     private final List<Consumer<NamedCache>> listeners = new ArrayList<>();
@@ -85,7 +86,7 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
     @Override
     public Cache getCache(String name) {
         NamedCache cache = caches.get(name);
-        return new CacheHandle(cache != null ? cache : create(name), transactions);
+        return new CacheHandle(cache != null ? cache : create(name), scopes);
     }
 
     private synchronized NamedCache create(String name) {

@@ -3,10 +3,14 @@ package io.whatnot.spring;
 import io.whatnot.cache.CoherentCache;
 import io.whatnot.cache.CoherentCache.Lookup;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.support.SimpleValueWrapper;
 
@@ -19,6 +23,10 @@ final class NamedCache {
     /** The latest asynchronous load of each key, while it runs. */
     private final Map<Object, Load> loads = new ConcurrentHashMap<>();
 
+    private final Turns turns = new Turns();
+    private final LongAdder unproven = new LongAdder();
+    private final AtomicBoolean hasWarnedOfPut = new AtomicBoolean();
+
     NamedCache(String name, CoherentCache<Object, ValueWrapper> entries) {
         this.name = name;
         this.entries = entries;
@@ -30,6 +38,35 @@ final class NamedCache {
 
     CoherentCache<Object, ValueWrapper> entries() {
         return entries;
+    }
+
+    Turns turns() {
+        return turns;
+    }
+
+    /** Stores a value whose source may be as old as this time, so an eviction before the miss counts too. */
+    void storeIfUnwrittenSince(OptionalLong beganNanos, Lookup<ValueWrapper> miss, ValueWrapper value) {
+        if (beganNanos.isPresent() && miss.isUnwrittenSince(beganNanos.getAsLong())) {
+            miss.store(value);
+        } else if (miss.canStore()) {
+            unproven.increment();
+        }
+    }
+
+    /** How many loaded values were dropped only because their source might be older than the lease. */
+    long unproven() {
+        return unproven.sum();
+    }
+
+    void warnOfPut() {
+        if (!hasWarnedOfPut.getAndSet(true)) {
+            LoggerFactory.getLogger(CoherentCacheManager.class)
+                    .warn(
+                            "the cache \"{}\" stores only what it has loaded. Its put and putIfAbsent evict the key and store"
+                                    + " nothing, so putIfAbsent can't tell who was first. Use @Cacheable or get(key, loader);"
+                                    + " keep data that has no other source in elements of the namespace",
+                            name);
+        }
     }
 
     /** Shares a running load of the key if no eviction has come since it began. Otherwise calls the loader. */

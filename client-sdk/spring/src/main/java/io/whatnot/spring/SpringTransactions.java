@@ -13,6 +13,7 @@ import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -20,20 +21,55 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class SpringTransactions {
     private static final Logger LOG = LoggerFactory.getLogger(CoherentCacheManager.class);
 
+    /** The class that holds a JPA EntityManager. Hibernate's holder of a session extends it. */
+    private static final String PERSISTENCE_CONTEXT = "org.springframework.orm.jpa.EntityManagerHolder";
+
+    /** The innermost transaction of the thread that is suspended. */
+    private static final ThreadLocal<@Nullable CacheTransaction> SUSPENDED = new ThreadLocal<>();
+
     private SpringTransactions() {}
 
-    /** Returns null outside of transactions. */
-    static @Nullable CacheTransaction current() {
+    /** Returns null if the thread reads only current data. */
+    static @Nullable CacheScope current() {
         if (!TransactionSynchronizationManager.isActualTransactionActive()) {
-            return null;
+            CacheTransaction suspended = SUSPENDED.get();
+            if (TransactionSynchronizationManager.isSynchronizationActive() || suspended != null) {
+                return new WithoutTransaction(Thread.currentThread(), OptionalLong.empty(), suspended);
+            }
+            return hasPersistenceContext()
+                    ? new WithoutTransaction(Thread.currentThread(), RequestStart.ofThread(), null)
+                    : null;
         }
         if (!TransactionSynchronizationManager.isSynchronizationActive()) {
             // In a callback after the completion, which still has the transaction's connection.
-            CacheTransaction ended = new CacheTransaction(OptionalLong.empty());
+            CacheTransaction ended = new CacheTransaction(OptionalLong.empty(), SUSPENDED.get());
             ended.end(false);
             return ended;
         }
         return join(OptionalLong.empty());
+    }
+
+    private static boolean hasPersistenceContext() {
+        for (Object resource :
+                TransactionSynchronizationManager.getResourceMap().values()) {
+            for (Class<?> type = resource.getClass(); type != null; type = type.getSuperclass()) {
+                if (type.getName().equals(PERSISTENCE_CONTEXT)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** A time before anything was read that a transaction can see which begins now. Empty if it sees uncommitted changes. */
+    private static OptionalLong oldestSourceNanos() {
+        boolean isWithinAnother = TransactionSynchronizationManager.getResourceMap().values().stream()
+                .anyMatch(resource ->
+                        resource instanceof ResourceHolderSupport holder && holder.isSynchronizedWithTransaction());
+        if (isWithinAnother) {
+            return OptionalLong.empty();
+        }
+        return hasPersistenceContext() ? RequestStart.ofThread() : OptionalLong.of(System.nanoTime());
     }
 
     private static CacheTransaction join(OptionalLong beganNanos) {
@@ -42,7 +78,7 @@ final class SpringTransactions {
                 return ending.transaction;
             }
         }
-        CacheTransaction transaction = new CacheTransaction(beganNanos);
+        CacheTransaction transaction = new CacheTransaction(beganNanos, SUSPENDED.get());
         TransactionSynchronizationManager.registerSynchronization(new Ending(transaction));
         return transaction;
     }
@@ -70,22 +106,22 @@ final class SpringTransactions {
     /** Takes the time before the transaction begins, because a database may take its snapshot at once. */
     private static final class Beginning implements TransactionExecutionListener {
         /** Set only between the two calls. Spring also makes the second after a failure. */
-        private static final ThreadLocal<@Nullable Long> BEGAN_NANOS = new ThreadLocal<>();
+        private static final ThreadLocal<@Nullable OptionalLong> BEGAN_NANOS = new ThreadLocal<>();
 
         @Override
         public void beforeBegin(TransactionExecution execution) {
-            BEGAN_NANOS.set(System.nanoTime());
+            BEGAN_NANOS.set(oldestSourceNanos());
         }
 
         @Override
         public void afterBegin(TransactionExecution execution, @Nullable Throwable failure) {
-            Long beganNanos = BEGAN_NANOS.get();
+            OptionalLong beganNanos = BEGAN_NANOS.get();
             BEGAN_NANOS.remove();
             if (beganNanos != null
                     && failure == null
                     && execution.isNewTransaction()
                     && TransactionSynchronizationManager.isSynchronizationActive()) {
-                join(OptionalLong.of(beganNanos));
+                join(beganNanos);
             }
         }
     }
@@ -93,6 +129,7 @@ final class SpringTransactions {
     /** Runs before the application's callbacks, which may announce the change to other processes. */
     private static final class Ending implements TransactionSynchronization {
         final CacheTransaction transaction;
+        private @Nullable CacheTransaction suspendedBefore;
         private @Nullable RuntimeException unreported;
 
         Ending(CacheTransaction transaction) {
@@ -102,6 +139,21 @@ final class SpringTransactions {
         @Override
         public int getOrder() {
             return Ordered.HIGHEST_PRECEDENCE;
+        }
+
+        @Override
+        public void suspend() {
+            suspendedBefore = SUSPENDED.get();
+            SUSPENDED.set(transaction);
+        }
+
+        @Override
+        public void resume() {
+            if (suspendedBefore == null) {
+                SUSPENDED.remove();
+            } else {
+                SUSPENDED.set(suspendedBefore);
+            }
         }
 
         @Override

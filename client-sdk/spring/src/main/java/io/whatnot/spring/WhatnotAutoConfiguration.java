@@ -10,7 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
@@ -74,6 +76,11 @@ public class WhatnotAutoConfiguration {
     @Bean
     static LazyInitializationExcludeFilter whatnotStartsEagerly() {
         return LazyInitializationExcludeFilter.forBeanTypes(NamespaceManager.class);
+    }
+
+    @Bean
+    static SmartInitializingSingleton whatnotCacheCheck(Environment environment, ListableBeanFactory beans) {
+        return () -> WhatnotCacheAutoConfiguration.requireBuiltIn(environment, beans);
     }
 
     /** It has the name and the type of the bean that it replaces. */

@@ -2,6 +2,8 @@ package io.whatnot.spring;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.whatnot.client.Namespace;
+import org.springframework.aot.AotDetector;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -15,6 +17,7 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
@@ -37,10 +40,37 @@ public class WhatnotCacheAutoConfiguration {
     static final class IsEnabled implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            Binder properties = Binder.get(context.getEnvironment());
-            String type = context.getEnvironment().getProperty("spring.cache.type", "");
-            return properties.bind("whatnot.cache.enabled", Boolean.class).orElseGet(() -> false)
-                    && !type.strip().equalsIgnoreCase("none");
+            return isEnabledIn(context.getEnvironment());
+        }
+    }
+
+    private static boolean isEnabledIn(Environment environment) {
+        String type = environment.getProperty("spring.cache.type", "");
+        return Binder.get(environment)
+                        .bind("whatnot.cache.enabled", Boolean.class)
+                        .orElseGet(() -> false)
+                && !type.strip().equalsIgnoreCase("none");
+    }
+
+    /** AOT evaluates conditions in the build. A property that is set only later would leave the application with local caches. */
+    static void requireBuiltIn(Environment environment, ListableBeanFactory beans) {
+        if (AotDetector.useGeneratedArtifacts()
+                && isEnabledIn(environment)
+                && beans.getBeanNamesForType(WhatnotCacheAutoConfiguration.class, false, false).length == 0) {
+            throw new WrongPropertyException(
+                    "whatnot.cache.enabled is true, but was not when the application was built with AOT, so its caches"
+                            + " would not be coherent",
+                    "Set whatnot.cache.enabled=true in the build too, for example in application.properties.");
+        }
+    }
+
+    /** Lets caches store values under {@code spring.jpa.open-in-view}. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "jakarta.servlet.Filter")
+    static class ForServlets {
+        @Bean
+        RequestStartFilter whatnotRequestStartFilter() {
+            return new RequestStartFilter();
         }
     }
 

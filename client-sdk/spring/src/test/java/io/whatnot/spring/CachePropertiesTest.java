@@ -141,4 +141,15 @@ final class CachePropertiesTest {
                 .run(context -> assertThat(context.getStartupFailure())
                         .hasStackTraceContaining("Add the dependency io.whatnot:whatnot-cache"));
     }
+
+    @Test
+    void aCacheThatTheBuildLeftOutStopsTheStart() {
+        ApplicationContextRunner built = new ApplicationContextRunner()
+                .withPropertyValues("whatnot.endpoints=local", "whatnot.namespace=shop", "whatnot.cache.enabled=true")
+                .withSystemProperties("spring.aot.enabled=true")
+                .withConfiguration(AutoConfigurations.of(WhatnotAutoConfiguration.class));
+        built.run(context -> assertThat(context.getStartupFailure()).hasMessageContaining("in the build too"));
+        built.withConfiguration(AutoConfigurations.of(WhatnotCacheAutoConfiguration.class))
+                .run(context -> assertThat(context).hasSingleBean(CoherentCacheManager.class));
+    }
 }
