@@ -141,7 +141,7 @@ final class CacheHandle implements Cache {
         }
         ValueWrapper loaded = new SimpleValueWrapper(load(key, loader));
         if (scope == null) {
-            lookup.store(loaded);
+            lookup.store(cache.wrap(loaded.get()));
         } else {
             scope.offer(cache, key, lookup, loaded.get());
         }
@@ -194,7 +194,7 @@ final class CacheHandle implements Cache {
             return; // a future or a Mono was completed in another scope, whose data it may show
         }
         if (miss.scope == null) {
-            miss.lookup.store(new SimpleValueWrapper(value));
+            miss.lookup.store(cache.wrap(value));
         } else {
             miss.scope.offer(cache, key, miss.lookup, value);
         }

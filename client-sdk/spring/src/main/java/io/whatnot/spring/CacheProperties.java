@@ -3,8 +3,11 @@ package io.whatnot.spring;
 import io.whatnot.cache.CoherentCache;
 import io.whatnot.client.Namespace;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -31,13 +34,15 @@ record CacheProperties(
      * @param expireAfterAccess How long after its last use an entry is dropped. Default: never.
      * @param readWait How long a miss waits for its lease, before it loads a value that is not stored. Default: 50ms.
      * @param writeWait How long an eviction waits for other processes. Default: 1m.
+     * @param storeByCopy Whether values are kept serialized, so that each reader gets a copy. Default: false.
      */
     record Options(
             @Nullable Long maximumSize,
             @Nullable Duration expireAfterWrite,
             @Nullable Duration expireAfterAccess,
             @Nullable Duration readWait,
-            @Nullable Duration writeWait) {
+            @Nullable Duration writeWait,
+            @Nullable Boolean storeByCopy) {
         private void applyTo(CoherentCache.Builder<Object> builder, String prefix) {
             set(prefix + ".maximum-size", maximumSize, builder::maximumSize);
             set(prefix + ".expire-after-write", expireAfterWrite, builder::expireAfterWrite);
@@ -59,8 +64,12 @@ record CacheProperties(
         }
     }
 
-    /** @throws WrongPropertyException if a value breaks a rule */
-    CoherentCacheManager managerIn(Namespace namespace) {
+    /**
+     * Returns the manager, with the caches that the properties name, so that clearing all caches includes them.
+     *
+     * @throws WrongPropertyException if a value breaks a rule
+     */
+    CoherentCacheManager managerIn(Namespace namespace, List<String> moreNames) {
         if (cachesMax < 1) {
             throw new WrongPropertyException(
                     "whatnot.cache.caches-max is " + cachesMax + ", but must be at least 1",
@@ -69,7 +78,19 @@ record CacheProperties(
         // Caches are built at their first use, but a wrong option must stop the start.
         defaults.applyTo(CoherentCache.in(namespace, "/caches/*"), "whatnot.cache.defaults");
         caches.keySet().forEach(name -> applyTo(name, CoherentCache.in(namespace, KeyPath.below("/caches", name))));
-        return new CoherentCacheManager(namespace, cachesMax, this::applyTo);
+        CoherentCacheManager manager = new CoherentCacheManager(namespace, cachesMax, this::applyTo);
+        manager.storeByCopy(this::storesByCopy);
+        Stream.concat(caches.keySet().stream(), moreNames.stream())
+                .filter(name -> !name.isEmpty())
+                .distinct()
+                .limit(cachesMax)
+                .forEach(manager::getCache);
+        return manager;
+    }
+
+    private boolean storesByCopy(String name) {
+        Boolean own = caches.getOrDefault(name, defaults).storeByCopy();
+        return own != null ? own : Objects.requireNonNullElse(defaults.storeByCopy(), false);
     }
 
     private void applyTo(String name, CoherentCache.Builder<Object> builder) {

@@ -10,7 +10,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache.ValueWrapper;
-import org.springframework.cache.support.SimpleValueWrapper;
 
 /** The evictions and the loaded values that wait for the end of a database transaction. Futures reach it from other threads. */
 final class CacheTransaction implements CacheScope {
@@ -61,7 +60,7 @@ final class CacheTransaction implements CacheScope {
         if (!hasEnded && !evicts(cache, key)) {
             Map<Object, Loaded> loads = pending(cache).loads;
             if (loads.size() < KEYS_MAX) {
-                loads.put(key, new Loaded(miss, new SimpleValueWrapper(value)));
+                loads.put(key, new Loaded(miss, cache.wrap(value)));
             }
         }
     }

@@ -6,9 +6,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -51,6 +53,7 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
 
     private final Map<String, NamedCache> caches = new ConcurrentHashMap<>();
     private final List<Consumer<NamedCache>> listeners = new ArrayList<>();
+    private Predicate<String> storesByCopy = name -> false;
     private @Nullable BeanFactory beans;
 
     /** Up to 100 caches with the default options. */
@@ -73,6 +76,20 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
         this.namespace = namespace;
         this.cachesMax = cachesMax;
         this.options = options;
+    }
+
+    /**
+     * Lets the caches with these names keep their values serialized, so that each reader gets a copy, as from Redis. A caller
+     * can then change what it has got. The values must be {@link java.io.Serializable}.
+     *
+     * @throws IllegalStateException if a cache was used already
+     */
+    public synchronized void storeByCopy(Predicate<String> names) {
+        if (!caches.isEmpty()) {
+            throw new IllegalStateException(
+                    "call storeByCopy before the first use of a cache; " + caches.keySet() + " exist");
+        }
+        storesByCopy = Objects.requireNonNull(names, "names must not be null");
     }
 
     /**
@@ -99,7 +116,7 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
                     + cachesMax + " caches already. Put what varies into the keys instead of the names, or raise"
                     + " whatnot.cache.caches-max (cachesMax of the CoherentCacheManager)");
         }
-        NamedCache cache = new NamedCache(name, build(name));
+        NamedCache cache = new NamedCache(name, build(name), storesByCopy.test(name));
         caches.put(name, cache);
         listeners.forEach(listener -> listener.accept(cache));
         return cache;
@@ -116,7 +133,7 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
         }
     }
 
-    /** The names that this process has used. */
+    /** The names that this process has used. The starter uses all names in the properties at its start. */
     @Override
     public Collection<String> getCacheNames() {
         return List.copyOf(caches.keySet());

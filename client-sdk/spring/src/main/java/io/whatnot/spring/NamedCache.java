@@ -3,6 +3,7 @@ package io.whatnot.spring;
 import io.whatnot.cache.CoherentCache;
 import io.whatnot.cache.CoherentCache.Lookup;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,22 +13,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.springframework.cache.Cache.ValueWrapper;
-import org.springframework.cache.support.SimpleValueWrapper;
 
 /** What all {@linkplain CacheHandle handles} of one name share. */
 final class NamedCache {
-    private record Load(Lookup<ValueWrapper> miss, CompletableFuture<@Nullable Object> result) {}
+    private record Load(Lookup<ValueWrapper> miss, CompletableFuture<ValueWrapper> result) {}
 
     private final String name;
     private final CoherentCache<Object, ValueWrapper> entries;
     /** The latest asynchronous load of each key, while it runs. */
     private final Map<Object, Load> loads = new ConcurrentHashMap<>();
 
+    private final Keeping keeping;
     private final Turns turns = new Turns();
     private final LongAdder unproven = new LongAdder();
     private final AtomicBoolean hasWarnedOfPut = new AtomicBoolean();
 
-    NamedCache(String name, CoherentCache<Object, ValueWrapper> entries) {
+    NamedCache(String name, CoherentCache<Object, ValueWrapper> entries, boolean storesByCopy) {
+        this.keeping = new Keeping(name, storesByCopy);
         this.name = name;
         this.entries = entries;
     }
@@ -38,6 +40,11 @@ final class NamedCache {
 
     CoherentCache<Object, ValueWrapper> entries() {
         return entries;
+    }
+
+    /** See {@link Keeping#wrap}. */
+    ValueWrapper wrap(@Nullable Object value) {
+        return keeping.wrap(value);
     }
 
     Turns turns() {
@@ -76,23 +83,24 @@ final class NamedCache {
         Load load = loads.merge(key, own, (running, next) -> running.miss.canStore() ? running : next);
         if (load.equals(own)) {
             try {
-                loader.get().whenComplete((value, failure) -> end(key, own, value, failure));
+                loader.get().thenApply(this::wrap).whenComplete((value, failure) -> end(key, own, value, failure));
             } catch (RuntimeException | Error e) {
                 end(key, own, null, e);
                 throw e;
             }
         }
-        return load.result.copy(); // a caller that cancels must not fail the others
+        return load.result.<@Nullable Object>thenApply(
+                ValueWrapper::get); // a caller that cancels must not fail the others
     }
 
-    private void end(Object key, Load load, @Nullable Object value, @Nullable Throwable failure) {
-        if (failure == null) {
-            load.miss.store(new SimpleValueWrapper(value));
+    private void end(Object key, Load load, @Nullable ValueWrapper value, @Nullable Throwable failure) {
+        if (value != null) {
+            load.miss.store(value);
             loads.remove(key, load);
             load.result.complete(value);
         } else {
             loads.remove(key, load);
-            load.result.completeExceptionally(failure);
+            load.result.completeExceptionally(Objects.requireNonNull(failure));
         }
     }
 }

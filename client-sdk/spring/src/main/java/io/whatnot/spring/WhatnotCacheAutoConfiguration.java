@@ -2,6 +2,7 @@ package io.whatnot.spring;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.whatnot.client.Namespace;
+import java.util.List;
 import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -10,6 +11,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cache.CacheManager;
 import org.springframework.context.annotation.Bean;
@@ -81,12 +83,18 @@ public class WhatnotCacheAutoConfiguration {
     static class WithModule {
         @Bean
         @ConditionalOnMissingBean(CacheManager.class)
-        CoherentCacheManager cacheManager(ObjectProvider<Namespace> namespace, CacheProperties properties) {
-            return properties.managerIn(namespace.getIfAvailable(() -> {
+        CoherentCacheManager cacheManager(
+                ObjectProvider<Namespace> namespace, CacheProperties properties, Environment environment) {
+            Namespace given = namespace.getIfAvailable(() -> {
                 throw new WrongPropertyException(
                         "whatnot.cache.enabled is true, but whatnot.namespace is not set",
                         "Set the same namespace in all instances, such as whatnot.namespace=shop.");
-            }));
+            });
+            return properties.managerIn(
+                    given,
+                    Binder.get(environment)
+                            .bind("spring.cache.cache-names", Bindable.listOf(String.class))
+                            .orElseGet(List::of));
         }
     }
 

@@ -4,7 +4,6 @@ import io.whatnot.cache.CoherentCache.Lookup;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache.ValueWrapper;
-import org.springframework.cache.support.SimpleValueWrapper;
 
 /**
  * The scope of a thread that has no transaction, but a source of older data: {@code open-in-view}, or a propagation such as
@@ -28,7 +27,7 @@ record WithoutTransaction(
 
     @Override
     public void offer(NamedCache cache, Object key, Lookup<ValueWrapper> miss, @Nullable Object value) {
-        cache.storeIfUnwrittenSince(beganNanos, miss, new SimpleValueWrapper(value));
+        cache.storeIfUnwrittenSince(beganNanos, miss, cache.wrap(value));
     }
 
     @Override

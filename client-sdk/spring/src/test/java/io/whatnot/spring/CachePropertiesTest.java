@@ -1,9 +1,11 @@
 package io.whatnot.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.whatnot.cache.CoherentCache;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -151,5 +153,43 @@ final class CachePropertiesTest {
         built.run(context -> assertThat(context.getStartupFailure()).hasMessageContaining("in the build too"));
         built.withConfiguration(AutoConfigurations.of(WhatnotCacheAutoConfiguration.class))
                 .run(context -> assertThat(context).hasSingleBean(CoherentCacheManager.class));
+    }
+
+    private static ApplicationContextRunner withCaches(String... properties) {
+        return new ApplicationContextRunner()
+                .withConfiguration(
+                        AutoConfigurations.of(WhatnotAutoConfiguration.class, WhatnotCacheAutoConfiguration.class))
+                .withPropertyValues("whatnot.endpoints=local", "whatnot.namespace=shop", "whatnot.cache.enabled=true")
+                .withPropertyValues("whatnot.cache.defaults.read-wait=1m")
+                .withPropertyValues(properties);
+    }
+
+    @Test
+    void aNewInstanceKnowsTheNamesInItsProperties() {
+        withCaches("whatnot.cache.caches.products.maximum-size=5", "spring.cache.cache-names=offers, products")
+                .run(context -> assertThat(
+                                context.getBean(CoherentCacheManager.class).getCacheNames())
+                        .containsExactlyInAnyOrder("products", "offers"));
+    }
+
+    @Test
+    void aChangedObjectDoesNotReachACacheThatStoresByCopy() {
+        withCaches("whatnot.cache.defaults.store-by-copy=true", "whatnot.cache.caches.shared.store-by-copy=false")
+                .run(context -> {
+                    CoherentCacheManager caches = context.getBean(CoherentCacheManager.class);
+                    for (String name : List.of("copied", "shared")) {
+                        for (int i = 0; i < 2; i++) { // a miss, and a hit
+                            caches.getCache(name)
+                                    .get(1, () -> new StringBuilder("10"))
+                                    .append("!");
+                        }
+                    }
+                    assertThat(caches.getCache("copied").get(1, StringBuilder.class))
+                            .hasToString("10");
+                    assertThat(caches.getCache("shared").get(1, StringBuilder.class))
+                            .hasToString("10!!");
+                    assertThatThrownBy(() -> caches.getCache("copied").get(2, Object::new))
+                            .hasMessageContainingAll("\"copied\" stores by copy", "Serializable");
+                });
     }
 }
