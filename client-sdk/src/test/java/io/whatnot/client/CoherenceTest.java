@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.Entry;
 import io.whatnot.client.internal.coherence.KeyHash;
-import io.whatnot.client.internal.coherence.Write;
+import io.whatnot.client.internal.coherence.Writing;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -24,13 +23,16 @@ final class CoherenceTest extends CachingClients {
     private static final KeyHash KEY = new KeyHash(7, 1);
     private static final KeyHash NEIGHBOUR = new KeyHash(7, 2);
 
-    private final Random random = new Random(1);
+    private int writes;
     private final Coherence reader = coherence(ns);
     private final Coherence writer = coherence(others);
 
+    CoherenceTest() {
+        node.sendsEmptyStates();
+    }
+
     private Coherence coherence(Namespace namespace) {
-        return new Coherence(
-                namespace, "/products", 1_000, cluster.clock::nanoTime, random::nextLong, new Coherence.Listener() {});
+        return new Coherence(namespace, "/products", 1_000, cluster.clock::nanoTime, new Coherence.Listener() {});
     }
 
     private Entry<String> load(KeyHash key) {
@@ -38,15 +40,19 @@ final class CoherenceTest extends CachingClients {
         return Objects.requireNonNull(reader.<String>beginLoad(key)).fill("old");
     }
 
-    private Write write(KeyHash key) {
-        return writer.write(List.of(key), "writer-" + random.nextInt(), Duration.ofMinutes(1));
+    private Writing.Update write(KeyHash key) {
+        return writer.writing().update(List.of(key), "writer-" + ++writes, Duration.ofMinutes(1));
+    }
+
+    private CompletableFuture<Void> invalidate(KeyHash key) {
+        return writer.writing().invalidate(List.of(key), "writer-" + ++writes, Duration.ofMinutes(1));
     }
 
     @Test
     void notesThatFellBackToWhatTheReaderKnowsProveNothingInANewEpoch() {
         Entry<String> entry = load(KEY);
         State beforeTheWrite = cluster.state();
-        cluster.await(write(KEY).invalidate());
+        cluster.await(invalidate(KEY));
 
         cluster.fallBackTo(beforeTheWrite);
         cluster.reform(7, 10_000);
@@ -60,7 +66,7 @@ final class CoherenceTest extends CachingClients {
     @Test
     void theNotesOfAnotherClusterProveNothing() {
         Entry<String> entry = load(KEY);
-        cluster.await(write(KEY).invalidate());
+        cluster.await(invalidate(KEY));
 
         cluster.createAnew(99);
         cluster.clock.passMillis(20_000);
@@ -98,7 +104,7 @@ final class CoherenceTest extends CachingClients {
         Entry<String> entry = load(KEY);
         List<FakeCall> held = new ArrayList<>();
         node.next(FakeCall.of(ElementCommand.Put.class), held::add);
-        CompletableFuture<Void> invalidated = write(KEY).invalidate();
+        CompletableFuture<Void> invalidated = invalidate(KEY);
         client.admin().revoke(cluster.leases().get(0));
         load(NEIGHBOUR);
         assertThat(entry.isCurrent()).isTrue();
@@ -116,7 +122,7 @@ final class CoherenceTest extends CachingClients {
         Entry<String> entry = load(KEY);
         assertThat(entry.isCurrent()).isTrue();
 
-        cluster.await(write(NEIGHBOUR).invalidate());
+        cluster.await(invalidate(NEIGHBOUR));
 
         assertThat(load(NEIGHBOUR).isCurrent()).isTrue();
         assertThat(entry.isOutdated()).isTrue();
@@ -125,13 +131,9 @@ final class CoherenceTest extends CachingClients {
     @Test
     void belowLevel12NothingIsCoveredAndReadsSoonStopAsking() throws InterruptedException {
         FakeCluster old = new FakeCluster("a:1").at(11);
+        old.node("a:1").sendsEmptyStates();
         Coherence cache = new Coherence(
-                old.client().namespace("shop"),
-                "/p",
-                1,
-                old.clock::nanoTime,
-                random::nextLong,
-                new Coherence.Listener() {});
+                old.client().namespace("shop"), "/p", 1, old.clock::nanoTime, new Coherence.Listener() {});
 
         for (int read = 0; read < 1_000; read++) {
             assertThat(cache.cover(KEY).done()).isCompletedWithValue(false);
@@ -139,7 +141,7 @@ final class CoherenceTest extends CachingClients {
         }
 
         assertThat(old.node("a:1").calls(FakeCall.aCommand())).hasSizeLessThan(20);
-        assertThat(cache.write(List.of(KEY), "writer", Duration.ofMinutes(1)).invalidate())
+        assertThat(cache.writing().invalidate(List.of(KEY), "writer", Duration.ofMinutes(1)))
                 .isCompleted();
         old.client().admin().raiseLevel(FeatureLevel.NEWEST);
         old.clock.passMillis(11_000);

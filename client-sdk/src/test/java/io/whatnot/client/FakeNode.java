@@ -47,6 +47,7 @@ public final class FakeNode {
     private Door door = Door.OPEN;
     private boolean silent;
     private boolean startsWatches = true;
+    private boolean sendsEmptyStates;
     private long behindBy;
     private Runnable onConnect = () -> {};
     private int connects;
@@ -198,6 +199,11 @@ public final class FakeNode {
                                 .setResult(result)));
             }
         }
+    }
+
+    /** Watches that ask for the initial state get an empty one. */
+    public void sendsEmptyStates() {
+        sendsEmptyStates = true;
     }
 
     /** Watches are taken in, but not said to have started. */
@@ -454,6 +460,9 @@ public final class FakeNode {
                         long after = call.getStart().getAfter();
                         boolean now = after == 0 && !call.getStart().getFromBeginning();
                         watch.started(now ? cluster.state().revision() : after);
+                        if (sendsEmptyStates && call.getStart().getInitialState()) {
+                            watch.state(cluster.state().revision());
+                        }
                     }
                 }
                 case CREDIT -> {

@@ -4,11 +4,12 @@ import com.github.benmanes.caffeine.cache.Cache;
 import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.Entry;
 import io.whatnot.client.internal.coherence.KeyHash;
-import java.security.SecureRandom;
+import io.whatnot.client.internal.coherence.Writing;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -39,13 +40,8 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
         this.keyText = settings.keyText;
         this.writeWait = settings.writeWait;
         this.waits = new LeaseWaits(settings);
-        this.coherence = new Coherence(
-                settings.namespace,
-                settings.path,
-                settings.maximumSize,
-                System::nanoTime,
-                new SecureRandom()::nextLong,
-                waits);
+        this.coherence =
+                new Coherence(settings.namespace, settings.path, settings.maximumSize, System::nanoTime, waits);
     }
 
     // ---- reading
@@ -220,19 +216,41 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
 
     @Override
     public void invalidateAll() {
+        writerOfAll().invalidate();
+    }
+
+    @Override
+    public CompletableFuture<Void> invalidateAllAsync(Collection<? extends K> keys) {
+        return keys.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : writer(keys).invalidateAsync();
+    }
+
+    @Override
+    public CompletableFuture<Void> invalidateAllAsync() {
+        return writerOfAll().invalidateAsync();
+    }
+
+    @Override
+    public Change announceChange() {
+        return new Announced(coherence.writing().announce());
+    }
+
+    private Writer writerOfAll() {
         entries.invalidateAll();
-        new Writer(coherence, owner -> coherence.writeAll(owner, writeWait)).invalidate();
+        return new Writer(coherence, null, writeWait);
     }
 
     private Writer writer(Collection<? extends K> keys) {
         List<KeyHash> hashes = keys.stream().map(this::hash).toList();
         entries.invalidateAll(keys); // only frees their memory early
-        return new Writer(coherence, owner -> coherence.write(hashes, owner, writeWait));
+        return new Writer(coherence, hashes, writeWait);
     }
 
     private KeyHash hash(K key) {
         String text = keyText.apply(Objects.requireNonNull(key, "the key is null"));
-        return KeyHash.of(Objects.requireNonNull(text, "keyText has returned null, but must give each key a text"));
+        Objects.requireNonNull(text, "keyText has returned null, but must give each key a text");
+        return text.equals(KeyText.UNKNOWN) ? KeyHash.UNKNOWN : KeyHash.of(text);
     }
 
     @Override
@@ -265,6 +283,18 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
                 Thread.currentThread().interrupt();
                 return false;
             }
+        }
+    }
+
+    private record Announced(Writing.Announcement announcement) implements Change {
+        @Override
+        public CompletableFuture<Void> known() {
+            return announcement.known();
+        }
+
+        @Override
+        public void close() {
+            announcement.end();
         }
     }
 
@@ -325,7 +355,7 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
 
         @Override
         public boolean isUnwrittenSince(long nanoTime) {
-            return coherence.coversSince(hash, nanoTime);
+            return coherence.isUnwrittenSince(hash, nanoTime);
         }
     }
 }

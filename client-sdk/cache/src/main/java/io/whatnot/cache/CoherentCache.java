@@ -6,6 +6,7 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.WhatnotException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  * <p><b>When {@link #update} or {@link #invalidate} has returned in any process, no read that begins later, in any process, returns a
  * value whose load began before that call.</b> The loader must therefore read current data: not from a replica that lags, nor from an
  * older transaction.
+ *
+ * <p><b>A writer that fails leaves no stale value beyond its session.</b> A process repeats a failed invalidation until it succeeds.
+ * From its first write on, it is known as a writer of the cache. If its session then ends, other than by an orderly close of a client
+ * that owes nothing, all processes drop the cache.
  *
  * <p>Keys map to 256 stripes, by the hash of their {@linkplain KeyText text}. A process serves an entry only while it holds a cached,
  * shared lease on its stripe. Without the lease, a read calls the loader and stores nothing, so reads need no cluster. Writes do.
@@ -76,7 +81,7 @@ public interface CoherentCache<K, V extends @Nullable Object> {
      * get a {@link DeadlockException}. {@link #updateAll} avoids that.
      *
      * @throws WhatnotException if the lease was not granted, and the action has not run. With the code LEASE_LOST and the outcome
-     *     UNKNOWN, the action has run, but the lease was lost and the key could not be invalidated again: repeat {@link #invalidate}
+     *     UNKNOWN, the action has run, but the lease was lost and the key could not be invalidated again. The process keeps trying
      * @throws InterruptedException if interrupted before the action began
      */
     <E extends Exception> void update(K key, Action<E> action) throws E, InterruptedException;
@@ -91,7 +96,8 @@ public interface CoherentCache<K, V extends @Nullable Object> {
     /**
      * Makes all processes drop a key whose data has been changed already. An interrupt does not end the call, and stays set.
      *
-     * @throws WhatnotException if it has failed. Processes may then serve the old value, so repeat the call
+     * @throws WhatnotException if it has failed. This process has dropped the key, and keeps trying; until then, others may serve the
+     *     old value
      */
     void invalidate(K key);
 
@@ -101,8 +107,51 @@ public interface CoherentCache<K, V extends @Nullable Object> {
     /** Like {@link #invalidate}, for all keys. */
     void invalidateAll();
 
+    /**
+     * Like {@link #invalidateAll(Collection)}, without blocking. The future fails at once if the client knows that it is cut off, or
+     * if 1,000 such calls are running; the process keeps trying then, too. Cancelling the future stops nothing.
+     */
+    default CompletableFuture<Void> invalidateAllAsync(Collection<? extends K> keys) {
+        return CompletableFuture.runAsync(() -> invalidateAll(keys));
+    }
+
+    /** Like {@link #invalidateAllAsync(Collection)}, for all keys. */
+    default CompletableFuture<Void> invalidateAllAsync() {
+        return CompletableFuture.runAsync(this::invalidateAll);
+    }
+
+    /**
+     * Announces a change of the data that you will {@link #invalidate} afterwards. Then all processes drop the cache if this one dies
+     * or is closed in between. It locks nothing, and sends a request only once in a session. {@link #update} needs no announcement.
+     *
+     * <pre>{@code
+     * try (CoherentCache.Change change = products.announceChange()) {
+     *     change.known().get();
+     *     database.save(product);
+     *     products.invalidate(product.id());
+     * }
+     * }</pre>
+     */
+    default Change announceChange() {
+        throw new UnsupportedOperationException(getClass().getName()
+                + " does not implement CoherentCache.announceChange(); override this method in that class");
+    }
+
     /** The counts of this process, since the cache was built. */
     Stats stats();
+
+    /** A change of the data that was {@linkplain #announceChange announced}. */
+    interface Change extends AutoCloseable {
+        /**
+         * Completes when the cluster knows this process as a writer; mostly it does already. It has failed with a {@link
+         * WhatnotException} if the client knows that it is cut off. Don't commit then.
+         */
+        CompletableFuture<Void> known();
+
+        /** Call it when the invalidation has begun, or if nothing was changed. */
+        @Override
+        void close();
+    }
 
     /**
      * Loads the value of a key.

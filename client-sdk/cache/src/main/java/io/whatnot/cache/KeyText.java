@@ -27,6 +27,12 @@ import org.jspecify.annotations.Nullable;
  * may differ between JVMs. The text of a key never changes with the version of Whatnot. Different keys may have the same text.
  */
 public final class KeyText {
+    /**
+     * The text for a key that processes can't compare. Any write of the cache drops the entry of such a key, and a write of such a key
+     * drops all entries.
+     */
+    public static final String UNKNOWN = "?";
+
     /** The classes whose specification fixes their {@code toString}. */
     private static final Set<Class<?>> PRINTED = Set.of(
             String.class,

@@ -5,10 +5,14 @@ import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.Errors;
-import io.whatnot.client.internal.coherence.Write;
+import io.whatnot.client.internal.coherence.Coherence;
+import io.whatnot.client.internal.coherence.KeyHash;
+import io.whatnot.client.internal.coherence.Writing.Update;
 import io.whatnot.core.model.ErrorCode;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Takes the calling thread through one write. */
@@ -22,20 +26,24 @@ final class Writer {
             ? caller.writer()
             : "cache-" + Long.toHexString(ThreadLocalRandom.current().nextLong());
 
-    private final Object cache;
-    private final Function<String, Write> begin;
+    private final Coherence cache;
+    private final @Nullable List<KeyHash> keys;
+    private final Duration wait;
 
-    /**
-     * @param cache its name in messages
-     * @param begin begins the write for an owner
-     */
-    Writer(Object cache, Function<String, Write> begin) {
+    /** @param keys null for all */
+    Writer(Coherence cache, @Nullable List<KeyHash> keys, Duration wait) {
         this.cache = cache;
-        this.begin = begin;
+        this.keys = keys;
+        this.wait = wait;
     }
 
     void invalidate() {
-        Errors.awaitUninterruptibly(begin.apply(owner).invalidate());
+        Errors.awaitUninterruptibly(cache.writing().invalidate(keys, owner, wait));
+    }
+
+    /** A copy, so that a caller who cancels it stops nothing. */
+    CompletableFuture<Void> invalidateAsync() {
+        return cache.writing().invalidateOrOwe(keys, owner, wait).copy();
     }
 
     <T extends @Nullable Object, E extends Exception> T update(LeasedAction<T, E> action)
@@ -43,17 +51,17 @@ final class Writer {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        Write write = begin.apply(owner);
-        LeaseContext lease = Errors.awaitOrClose(write.ready(), LeaseContext::releaseAsync);
+        Update write = cache.writing().update(keys, owner, wait);
+        LeaseContext lease = Errors.awaitOrClose(write.ready(), unused -> write.finish());
         try (Running running = new Running(write)) { // so a failure to finish does not hide that of the action
             return running.run(action, lease);
         }
     }
 
     private final class Running implements AutoCloseable {
-        private final Write write;
+        private final Update write;
 
-        Running(Write write) {
+        Running(Update write) {
             this.write = write;
         }
 
@@ -74,7 +82,8 @@ final class Writer {
                         Outcome.UNKNOWN,
                         "an update of " + cache
                                 + " has run, but lost its lease, so other processes may serve the old value until"
-                                + " you call invalidate. The cache's own attempt failed: " + why.explanation());
+                                + " the key is invalidated. This process keeps trying; to wait for it, call invalidate. Its first attempt failed: "
+                                + why.explanation());
                 failure.initCause(why);
                 throw failure;
             }

@@ -8,6 +8,7 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.Scope;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
@@ -143,7 +144,7 @@ final class FailuresTest extends Processes {
     }
 
     @Test
-    void entriesOutliveALeaseThatWasReleasedAsIdle() {
+    void entriesOutliveALeaseThatWasReleasedAsIdle() throws InterruptedException {
         NamespaceManager client = cluster.client("idle", options -> options.cachedLeases(10, Duration.ofSeconds(1)));
         CoherentCache<Long, String> cache = builder(client).build(this::load);
         cache.get(KEY);
@@ -151,7 +152,8 @@ final class FailuresTest extends Processes {
 
         cluster.pass(Duration.ofSeconds(3));
 
-        assertThat(cache.lookup(NEIGHBOUR).isUnwrittenSince(loaded)).isFalse(); // so this is a new lease
+        assertThat(client.namespace("shop").locks("/", Scope.PREFIX).held()).isEmpty();
+        assertThat(cache.lookup(NEIGHBOUR).isUnwrittenSince(loaded)).isTrue(); // the notes bridge the gap
         assertThat(cache.getIfPresent(KEY)).isEqualTo("old");
     }
 }

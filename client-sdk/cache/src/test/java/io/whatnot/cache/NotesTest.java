@@ -99,4 +99,31 @@ final class NotesTest extends Processes {
 
         assertThat(reader.getIfPresent(KEY)).isEqualTo("new");
     }
+
+    @Test
+    void notesProveThatAKeyWasNotWrittenSinceBeforeTheLease() {
+        reader.get(KEY);
+        long began = System.nanoTime();
+        writer.invalidate(NEIGHBOUR);
+        assertThat(reader.lookup(NEIGHBOURS.get(1)).isUnwrittenSince(began)).isTrue();
+        assertThat(reader.lookup(NEIGHBOUR).isUnwrittenSince(began)).isFalse();
+        assertThat(reader.lookup(NEIGHBOUR).isUnwrittenSince(System.nanoTime())).isTrue();
+        assertThat(reader.lookup(KEY + 1).isUnwrittenSince(began))
+                .as("a stripe whose notes it had not read")
+                .isFalse();
+    }
+
+    @Test
+    void aKeyWithoutATextMeetsAllOthers() {
+        CoherentCache<Long, String> untold =
+                builder(writerClient).keyText(key -> KeyText.UNKNOWN).build(this::load);
+        untold.get(KEY);
+        assertThat(untold.getIfPresent(KEY)).isEqualTo("old");
+        reader.invalidate(NEIGHBOUR);
+        assertThat(untold.getIfPresent(KEY)).isNull();
+
+        reader.get(KEY);
+        untold.invalidate(NEIGHBOUR);
+        assertThat(reader.getIfPresent(KEY)).isNull();
+    }
 }

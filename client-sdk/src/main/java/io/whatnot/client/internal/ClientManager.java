@@ -17,6 +17,7 @@ import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.base.GatheringExecutor;
 import io.whatnot.client.internal.base.Owners;
 import io.whatnot.client.internal.base.RunningBodies.Finishing;
+import io.whatnot.client.internal.coherence.Sites;
 import io.whatnot.client.internal.connection.ClusterView;
 import io.whatnot.client.internal.connection.StatusReader;
 import io.whatnot.client.internal.connection.WaitsReader;
@@ -70,6 +71,7 @@ public final class ClientManager implements NamespaceManager {
     private final WatchStream watches;
     private final Executor threads;
     private final RecipeContext recipes;
+    private final Sites caches;
     private final Wire wire;
     private final InstantSource wallClock;
     private final ClusterView view;
@@ -126,6 +128,7 @@ public final class ClientManager implements NamespaceManager {
         this.keeper = leases.sessions();
         this.requests = new Requests(keeper, leases.uses(), view);
         this.watches = new WatchStream(context, wire, view, listeners, requests::newestSeen);
+        this.caches = new Sites(keeper, requests, leases::hasManyIdle);
         this.onNamespace = onNamespace;
         this.ownNamespaces = ownNamespaces;
         this.release = release;
@@ -148,6 +151,7 @@ public final class ClientManager implements NamespaceManager {
                 recipes,
                 new WaitsReader(context, wire, view, keeper.sender()),
                 new Saving(this, requests, wire),
+                caches,
                 name);
     }
 
@@ -254,7 +258,18 @@ public final class ClientManager implements NamespaceManager {
             log.warn("a function under a lease still runs after it was interrupted; the client closes its session");
             bodies.ended().complete(null);
         }
+        leaveCaches();
         closeSession();
+    }
+
+    private void leaveCaches() {
+        try {
+            caches.leave().get(Sites.LEAVE_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (TimeoutException | ExecutionException e) {
+            log.debug("other processes may drop the caches that this client has written", e);
+        }
     }
 
     private void closeSession() {
@@ -310,9 +325,15 @@ public final class ClientManager implements NamespaceManager {
     /** Like {@link #close}, without blocking. */
     CompletableFuture<Void> closeAsync() {
         Finishing bodies = context.bodies().close();
-        Scheduler.Timer timer = context.scheduler()
-                .schedule(bodies.atMost().toMillis(), () -> bodies.ended().complete(null));
-        return bodies.ended().thenRun(timer::cancel).thenCompose(ended -> end()).thenRun(this::letGo);
+        return atMost(bodies.atMost().toMillis(), bodies.ended())
+                .thenCompose(ended -> atMost(Sites.LEAVE_MILLIS, caches.leave()))
+                .thenCompose(left -> end())
+                .thenRun(this::letGo);
+    }
+
+    private CompletableFuture<Void> atMost(long millis, CompletableFuture<Void> step) {
+        Scheduler.Timer timer = context.scheduler().schedule(millis, () -> step.complete(null));
+        return step.thenRun(timer::cancel);
     }
 
     /** Ends the session and all watches. Completes when the cluster confirms, or after a short timeout. */

@@ -23,6 +23,7 @@ import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.Durations;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.base.Owners;
+import io.whatnot.client.internal.coherence.Sites;
 import io.whatnot.client.internal.connection.WaitsReader;
 import io.whatnot.client.internal.lease.ClientLeaseRequest;
 import io.whatnot.client.internal.lease.ClientPool;
@@ -69,7 +70,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 
 /** The client's implementation of a namespace. */
-final class ClientNamespace implements Namespace {
+final class ClientNamespace implements Namespace, Sites.Owner {
     private final ClientContext context;
     private final Requests requests;
     private final LeaseKeeper leases;
@@ -79,6 +80,7 @@ final class ClientNamespace implements Namespace {
     private final WaitsReader history;
     private final Listings listings;
     private final Saving saving;
+    private final Sites sites;
     private final String name;
 
     ClientNamespace(
@@ -89,6 +91,7 @@ final class ClientNamespace implements Namespace {
             RecipeContext recipes,
             WaitsReader history,
             Saving saving,
+            Sites sites,
             String name) {
         this.context = requests.context();
         this.requests = requests;
@@ -98,8 +101,14 @@ final class ClientNamespace implements Namespace {
         this.recipes = recipes;
         this.history = history;
         this.saving = saving;
+        this.sites = sites;
         this.listings = new Listings(requests, name);
         this.name = name;
+    }
+
+    @Override
+    public Sites sites() {
+        return sites;
     }
 
     @Override

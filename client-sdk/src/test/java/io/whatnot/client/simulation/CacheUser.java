@@ -7,7 +7,7 @@ import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.Entry;
 import io.whatnot.client.internal.coherence.KeyHash;
-import io.whatnot.client.internal.coherence.Write;
+import io.whatnot.client.internal.coherence.Writing;
 import io.whatnot.client.simulation.StalenessChecker.Loaded;
 import io.whatnot.client.simulation.Tally.Seen;
 import io.whatnot.core.model.Target;
@@ -18,13 +18,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** One process's coherent cache: the real protocol over a map, with slow loads and slow changes. */
 final class CacheUser {
-    private static final List<KeyHash> KEYS = List.of(new KeyHash(0, 1), new KeyHash(0, 2), new KeyHash(1, 1));
+    private static final List<KeyHash> KEYS =
+            List.of(new KeyHash(0, 1), new KeyHash(0, 2), new KeyHash(1, 1), KeyHash.UNKNOWN);
     /** More keys than the notes of a stripe can hold. */
     private static final List<KeyHash> CROWD =
             IntStream.range(3, 40).mapToObj(bits -> new KeyHash(0, bits)).toList();
@@ -36,21 +38,27 @@ final class CacheUser {
     private final SimulatedProcess process;
     private final Coherence coherence;
     private final Map<KeyHash, Entry<Loaded>> entries = new HashMap<>();
+
+    /** The changes whose invalidation has not succeeded, by their time. */
+    private final Map<Long, Unfinished> unfinished = new TreeMap<>();
+
     private boolean isStopped;
 
-    CacheUser(CachingWorld world, SimulatedProcess process, Namespace namespace, SplittableRandom random) {
+    /** @param isKnown whether the process was registered as a writer when it made the change */
+    private record Unfinished(List<KeyHash> keys, boolean isKnown) {}
+
+    CacheUser(CachingWorld world, SimulatedProcess process, Namespace namespace) {
         this.world = world;
         this.database = world.database;
         this.process = process;
-        this.coherence =
-                new Coherence(namespace, "/rows", 100, process::nanoTime, random::nextLong, new Coherence.Listener() {
-                    @Override
-                    public void termBegan(boolean droppedStripe) {
-                        if (droppedStripe) {
-                            world.tally.count(Seen.DROPPED_STRIPES);
-                        }
-                    }
-                });
+        this.coherence = new Coherence(namespace, "/rows", 100, process::nanoTime, new Coherence.Listener() {
+            @Override
+            public void termBegan(boolean droppedStripe) {
+                if (droppedStripe) {
+                    world.tally.count(Seen.DROPPED_STRIPES);
+                }
+            }
+        });
         world.caches.add(this);
     }
 
@@ -136,22 +144,42 @@ final class CacheUser {
     void write(SplittableRandom dice) {
         after(0, () -> {
             int kind = dice.nextInt(10);
-            List<KeyHash> keys = kind < 2 ? KEYS : List.of(KEYS.get(dice.nextInt(KEYS.size())));
+            List<KeyHash> keys = kind < 2 ? KEYS.subList(0, 3) : List.of(KEYS.get(dice.nextInt(KEYS.size())));
             List<KeyHash> named = new ArrayList<>(keys);
             named.addAll(kind == 2 ? CROWD : List.of());
             Attempt room = takeRoom();
             world.simulation.say(() -> room.owner + " writes " + keys);
-            Write write = kind == 0 ? coherence.writeAll(room.owner, WAIT) : coherence.write(named, room.owner, WAIT);
-            if (dice.nextInt(3) == 0) {
-                long changed = change(keys);
-                await(write.invalidate(), room, keys, changed, changed);
-            } else {
-                update(write, room, keys, dice);
+            List<KeyHash> asked = kind == 0 ? null : named;
+            switch (dice.nextInt(4)) {
+                case 0 -> {
+                    long changed = change(keys, false);
+                    await(coherence.writing().invalidate(asked, room.owner, WAIT), room, keys, changed, changed);
+                }
+                case 1 -> commitAndEvict(asked, room, keys, dice);
+                default -> update(coherence.writing().update(asked, room.owner, WAIT), room, keys, dice);
             }
         });
     }
 
-    private void update(Write write, Attempt room, List<KeyHash> keys, SplittableRandom dice) {
+    /** As Spring does: announces the change, commits it, and invalidates later. */
+    private void commitAndEvict(
+            @Nullable List<KeyHash> asked, Attempt room, List<KeyHash> keys, SplittableRandom dice) {
+        Writing.Announcement announced = coherence.writing().announce();
+        world.onAnswer(announced.known(), (nothing, failure) -> {
+            if (failure != null || isStopped) {
+                announced.end();
+                failed(room, failure);
+                return;
+            }
+            long changed = change(keys, true);
+            after(duration(dice), () -> {
+                await(coherence.writing().invalidateOrOwe(asked, room.owner, WAIT), room, keys, changed, changed);
+                announced.end();
+            });
+        });
+    }
+
+    private void update(Writing.Update write, Attempt room, List<KeyHash> keys, SplittableRandom dice) {
         long called = database.now();
         world.onAnswer(write.ready(), (lease, failure) -> {
             if (lease == null) {
@@ -167,14 +195,21 @@ final class CacheUser {
                 if (!lease.isHeld()) {
                     world.tally.count(Seen.UPDATES_PAST_THEIR_LEASE);
                 }
-                long changed = change(keys);
+                long changed = change(keys, true);
                 await(write.finish(), room, keys, called, changed);
             });
         });
     }
 
-    private long change(List<KeyHash> keys) {
+    /** @param hasWaited whether the client was registered when the change began */
+    private long change(List<KeyHash> keys, boolean hasWaited) {
         long now = database.now();
+        boolean isKnown = coherence.writing().isRegistered();
+        world.violations.require(
+                isKnown || !hasWaited || !world.isQuietSince(world.nanos() - WAIT.toNanos() / 4),
+                "C5 a writer is registered before its change",
+                process::toString);
+        unfinished.put(now, new Unfinished(keys, isKnown));
         world.simulation.say(() -> process + " changes " + keys + " at " + now);
         keys.forEach(key -> database.change(key, now));
         return now;
@@ -183,9 +218,13 @@ final class CacheUser {
     private void await(CompletableFuture<Void> call, Attempt room, List<KeyHash> keys, long called, long changed) {
         world.onAnswer(call, (nothing, failure) -> {
             if (failure != null) {
+                if (!isStopped) {
+                    owe(keys, changed);
+                }
                 failed(room, failure);
                 return;
             }
+            unfinished.remove(changed);
             world.simulation.say(() -> room.owner + " returns");
             world.simulation.trace(changed);
             world.tally.count(Seen.CACHE_WRITES);
@@ -196,6 +235,33 @@ final class CacheUser {
                     .filter(cache -> !cache.process.isSuspended())
                     .forEach(cache -> keys.forEach(cache::serve));
         });
+    }
+
+    /** This process serves the keys no longer. If it lives on, the others stop soon after the last fault. */
+    private void owe(List<KeyHash> keys, long changed) {
+        world.tally.count(Seen.OWED_WRITES);
+        for (KeyHash key : keys) {
+            Entry<Loaded> own = entries.get(key);
+            world.violations.require(
+                    own == null || own.value().changed() >= changed || !own.isCurrent(),
+                    "C5 a process serves nothing that it owes",
+                    () -> process + " serves " + key);
+        }
+        world.whenSettled(() -> {
+            if (!isStopped && unfinished.remove(changed) != null) {
+                outdate(keys, changed);
+            }
+        });
+    }
+
+    private void outdate(List<KeyHash> keys, long changed) {
+        world.simulation.say(() -> "the change of " + keys + " at " + changed + " must be known by now");
+        keys.forEach(key -> database.returned(key, 0, changed));
+        world.caches.forEach(cache -> cache.read(keys));
+    }
+
+    private void read(List<KeyHash> keys) {
+        after(0, () -> keys.forEach(key -> get(key, new SplittableRandom(database.now()))));
     }
 
     private void failed(Attempt room, @Nullable Throwable failure) {
@@ -213,5 +279,11 @@ final class CacheUser {
     void stop() {
         isStopped = true;
         world.caches.remove(this);
+        unfinished.forEach((changed, change) -> {
+            if (change.isKnown) {
+                world.tally.count(Seen.VANISHED_WRITERS);
+                world.whenSettled(() -> outdate(change.keys, changed));
+            }
+        });
     }
 }

@@ -77,7 +77,7 @@ final class CachingClient {
                 new Random(dice.nextLong()));
         this.namespace = client.namespace(CachingWorld.NAMESPACE);
         this.writer = new CachingWriter(world, namespace);
-        this.cache = new CacheUser(world, process, namespace, dice.split());
+        this.cache = new CacheUser(world, process, namespace);
         favourites.add(anyTargets(dice));
         favourites.add(anyTargets(dice));
     }

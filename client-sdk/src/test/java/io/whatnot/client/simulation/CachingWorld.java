@@ -31,6 +31,9 @@ final class CachingWorld {
     /** So long after a fault, dead clients have lost their sessions, and the others are connected again. */
     private static final long SETTLES_NANOS = (TTL_MILLIS_MAX + 1_500) * MILLI;
 
+    /** The longest pause between two attempts to pay a debt, and time for one. */
+    private static final long PAYS_NANOS = 1_500 * MILLI;
+
     final Simulation simulation;
     final Violations violations;
     final Tally tally = new Tally();
@@ -134,6 +137,20 @@ final class CachingWorld {
     /** Whether no fault has had an effect from that time until now. */
     boolean isQuietSince(long nanos) {
         return nanos >= quietFromNanos;
+    }
+
+    /** Runs a check in the next quiet time, when the sessions of dead clients have ended, and debts could be paid. */
+    void whenSettled(Runnable check) {
+        long fromNanos = nanos();
+        simulation.after(100 * MILLI, () -> whenSettled(fromNanos, check));
+    }
+
+    private void whenSettled(long fromNanos, Runnable check) {
+        if (nanos() - fromNanos >= PAYS_NANOS && isQuietSince(nanos() - PAYS_NANOS)) {
+            check.run();
+        } else {
+            simulation.after(100 * MILLI, () -> whenSettled(fromNanos, check));
+        }
     }
 
     long nanos() {

@@ -49,7 +49,9 @@ final class Tally {
         OVERTAKEN_LOADS,
         DROPPED_STRIPES,
         CACHE_WRITES,
-        UPDATES_PAST_THEIR_LEASE;
+        UPDATES_PAST_THEIR_LEASE,
+        OWED_WRITES,
+        VANISHED_WRITERS;
 
         private String key() {
             return name().toLowerCase(Locale.ROOT);

@@ -2,8 +2,6 @@ package io.whatnot.client.internal.coherence;
 
 import io.whatnot.client.Namespace;
 import io.whatnot.core.model.AbsolutePath;
-import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -47,7 +45,9 @@ public final class Coherence {
 
     private final Place place;
     private final LongSupplier clockNanos;
-    private final LongSupplier random;
+    private final long originNanos;
+    private final Renewals renewals;
+    private final Writing writing;
     private final Listener listener;
     private final List<Line> lines;
 
@@ -55,24 +55,26 @@ public final class Coherence {
      * Sends no request.
      *
      * @param entriesMax how many entries the cache holds; larger caches get more memory to tell their keys apart
-     * @param random differs from process to process
      */
-    public Coherence(
-            Namespace namespace,
-            String path,
-            long entriesMax,
-            LongSupplier clockNanos,
-            LongSupplier random,
-            Listener listener) {
+    public Coherence(Namespace namespace, String path, long entriesMax, LongSupplier clockNanos, Listener listener) {
         this.place = new Place(namespace, AbsolutePath.parse(path));
+        Site site = Sites.at(place);
         this.clockNanos = clockNanos;
-        this.random = random;
+        this.originNanos = clockNanos.getAsLong();
+        this.renewals = new Renewals(site, place);
+        this.writing = new Writing(site, place, this::forget);
         this.listener = listener;
         long wanted = Math.max(SLOTS_MIN, Math.min(SLOTS_MAX, entriesMax / KeyHash.STRIPES * 4));
         int slots = Integer.highestOneBit((int) wanted);
-        this.lines = IntStream.range(0, KeyHash.STRIPES)
+        this.lines = IntStream.rangeClosed(0, KeyHash.UNKNOWN.stripe())
                 .mapToObj(number -> new Line(number, new Stripe(slots)))
                 .toList();
+        site.all.context.lock().run(() -> site.add(this));
+    }
+
+    /** The time that numbers the terms of stripes. */
+    private long now() {
+        return clockNanos.getAsLong() - originNanos;
     }
 
     // ---- reading
@@ -82,10 +84,12 @@ public final class Coherence {
         return lines.get(key.stripe()).stripe.term().stamp().isValid();
     }
 
-    /** Whether the client has covered the key without a break since this time of its clock. */
-    public boolean coversSince(KeyHash key, long nanos) {
-        Stripe.Term term = lines.get(key.stripe()).stripe.term();
-        return term.beganNanos() - nanos < 0 && term.stamp().isValid();
+    /** Whether leases and notes prove that no write of the key has run since this time of the clock. */
+    public boolean isUnwrittenSince(KeyHash key, long nanos) {
+        Stripe stripe = lines.get(key.stripe()).stripe;
+        Stripe.Term term = stripe.term();
+        return stripe.keeps(key.bits(), nanos - originNanos - 1, term)
+                && term.stamp().isValid();
     }
 
     /**
@@ -105,19 +109,18 @@ public final class Coherence {
 
     // ---- writing
 
-    /**
-     * Begins a write of some keys, at least one.
-     *
-     * @param owner that of its lease. A write inside another must have the same, or it may wait for the outer one
-     * @param wait how long it waits for readers and other writers
-     */
-    public Write write(Collection<KeyHash> keys, String owner, Duration wait) {
-        return new Write(place, new Written.Keys(keys, random), owner, wait);
+    public Writing writing() {
+        return writing;
     }
 
-    /** Begins a write of all keys. */
-    public Write writeAll(String owner, Duration wait) {
-        return new Write(place, new Written.AllKeys(), owner, wait);
+    /** Outdates entries and running loads, in this process alone. */
+    void forget(Written written) {
+        long now = now();
+        if (written instanceof Written.Keys some) {
+            some.keys().forEach(key -> lines.get(key.stripe()).stripe.forget(key.bits(), now));
+        } else {
+            lines.forEach(line -> line.stripe.forgetAll(now));
+        }
     }
 
     @Override
@@ -145,7 +148,7 @@ public final class Coherence {
             boolean isCovered = term.stamp().isValid();
             Attempt next;
             synchronized (this) {
-                boolean isNeedless = isCovered || stripe.term().number() != term.number();
+                boolean isNeedless = isCovered || !stripe.term().stamp().equals(term.stamp());
                 if (latest != null && (isAsking || isNeedless || isPaused())) {
                     return latest;
                 }
@@ -154,7 +157,7 @@ public final class Coherence {
                 isAsking = true;
             }
             CompletableFuture.completedFuture(number) // so that an exception also ends the attempt
-                    .thenCompose(asked -> Renewal.ask(place, asked, random.getAsLong()))
+                    .thenCompose(renewals::ask)
                     .whenComplete((renewal, failure) -> end(next, renewal, failure));
             return next;
         }
@@ -167,7 +170,7 @@ public final class Coherence {
             // If the lease has ended meanwhile, the notes may show a write that is still running.
             boolean hasSucceeded = renewal != null && renewal.stamp().isValid();
             if (renewal != null && hasSucceeded) {
-                listener.termBegan(stripe.begin(renewal.stamp(), renewal.reading(), clockNanos.getAsLong()));
+                listener.termBegan(stripe.begin(renewal.stamp(), renewal.reading(), now()));
             }
             synchronized (this) {
                 isAsking = false;

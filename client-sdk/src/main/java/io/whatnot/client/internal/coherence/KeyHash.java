@@ -14,6 +14,12 @@ import java.security.NoSuchAlgorithmException;
 public record KeyHash(int stripe, int bits) {
     public static final int STRIPES = 256;
 
+    /**
+     * A key that processes can't compare. It is in no stripe, and never goes to the cluster: any write drops its entry, and its own
+     * write is one of all keys.
+     */
+    public static final KeyHash UNKNOWN = new KeyHash(STRIPES, 0);
+
     public static KeyHash of(String text) {
         try {
             ByteBuffer digest =

@@ -13,7 +13,7 @@ record Place(Namespace namespace, AbsolutePath path) {
 
     Place {
         path.resolve(
-                RelativePath.parse(OWN + "/stripes/" + (KeyHash.STRIPES - 1))); // refuses a path that leaves no room
+                RelativePath.parse(OWN + "/writers/" + Long.toHexString(-1))); // refuses a path that leaves no room
     }
 
     String stripes() {
@@ -30,6 +30,14 @@ record Place(Namespace namespace, AbsolutePath path) {
 
     String notes(int stripe) {
         return allNotes() + "/" + stripe;
+    }
+
+    String writers() {
+        return below("writers");
+    }
+
+    String writer(long id) {
+        return writers() + "/" + Long.toHexString(id);
     }
 
     private String below(String section) {

@@ -11,15 +11,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class Stripe {
     /**
-     * The time under one lease, in which the stripe has no writer.
+     * A time under one lease, in which the reader learns of no write of the stripe.
      *
+     * @param number the time of its beginning, or later. It is positive, and grows
      * @param oldestKept entries of earlier terms are outdated
      */
-    record Term(long number, LeaseStamp stamp, long oldestKept, long beganNanos) {}
+    record Term(long number, LeaseStamp stamp, long oldestKept) {}
 
     private final int slots;
 
-    private volatile Term term = new Term(0, () -> false, 0, 0);
+    private volatile Term term = new Term(0, () -> false, 0);
     /** For each slot, the first term after its latest write. Null until the first write. */
     private volatile @Nullable AtomicLongArray firstTermAfterWrite;
     /** The notes at the beginning of the term; null if they are unknown. */
@@ -45,16 +46,34 @@ final class Stripe {
      *
      * @param found the notes under this lease; null if they could not be read
      */
-    synchronized boolean begin(LeaseStamp stamp, @Nullable Reading found, long nowNanos) {
-        long number = term.number + 1;
+    synchronized boolean begin(LeaseStamp stamp, @Nullable Reading found, long now) {
+        boolean isFirst = term.number == 0;
+        long number = Math.max(term.number + 1, now);
         List<Notes.Write> writes = reading == null || found == null ? null : found.writesSince(reading);
         if (writes != null) {
             writes.forEach(write -> drop(write.bits(), number));
         }
         reading = found;
         long oldestKept = writes == null ? number : term.oldestKept;
-        term = new Term(number, stamp, oldestKept, nowNanos); // last: it publishes the drops
-        return writes == null && number > 1;
+        term = new Term(number, stamp, oldestKept); // last: it publishes the drops
+        return writes == null && !isFirst;
+    }
+
+    /** Outdates the entries of a key, and its running loads. */
+    synchronized void forget(int bits, long now) {
+        if (term.number > 0) {
+            long number = Math.max(term.number + 1, now);
+            drop(bits, number);
+            term = new Term(number, term.stamp, term.oldestKept);
+        }
+    }
+
+    /** Outdates all entries and running loads. */
+    synchronized void forgetAll(long now) {
+        if (term.number > 0) {
+            long number = Math.max(term.number + 1, now);
+            term = new Term(number, term.stamp, number);
+        }
     }
 
     private void drop(int bits, long number) {

@@ -6,16 +6,15 @@ import io.whatnot.client.LossReason;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.ErrorCode;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One write of a cache's keys. Wait until it is {@link #ready}, change the data, and {@link #finish} it. If the data has been changed
- * already, {@link #invalidate} does it all.
- */
-public final class Write {
+/** One attempt to lock the keys of a cache, and to note them. */
+final class Write {
     /** How often a write begins, if it loses its lease or its session each time before it is ready. */
     private static final int ATTEMPTS_MAX = 3;
 
@@ -23,38 +22,42 @@ public final class Write {
     private final Written written;
     private final String owner;
     private final Duration wait;
+    private final Supplier<CompletableFuture<?>> alongside;
     private final CompletableFuture<LeaseContext> ready = new CompletableFuture<>();
 
-    Write(Place place, Written written, String owner, Duration wait) {
+    private Write(Place place, Written written, String owner, Duration wait, Supplier<CompletableFuture<?>> alongside) {
         this.place = place;
         this.written = written;
         this.owner = owner;
         this.wait = wait;
-        attempt(1);
+        this.alongside = alongside;
     }
 
     /**
-     * Completes when no process serves the keys, and none will serve a value that it has loaded so far. If it fails, the write holds
-     * nothing. To give up, cancel it; if it has completed already, release the lease.
+     * Completes when no process serves the keys, and none will serve a value that it has loaded so far. If it fails or is cancelled,
+     * the write holds nothing.
+     *
+     * @param alongside what else must succeed under the lease
      */
-    public CompletableFuture<LeaseContext> ready() {
-        return ready;
+    static CompletableFuture<LeaseContext> begin(
+            Place place, Written written, String owner, Duration wait, Supplier<CompletableFuture<?>> alongside) {
+        Write write = new Write(place, written, owner, wait, alongside);
+        write.attemptOrFail(1);
+        return write.ready;
     }
 
-    /**
-     * Ends a write that is ready, also if the change has failed. If the lease was lost, readers may have loaded the old data again,
-     * so this invalidates the keys once more. Fails if it can't.
-     */
-    public CompletableFuture<Void> finish() {
-        LeaseContext lease = ready.join();
-        boolean wasHeld = lease.isHeld();
-        lease.releaseAsync(); // only readers have to wait for that
-        return wasHeld ? CompletableFuture.completedFuture(null) : new Write(place, written, owner, wait).invalidate();
+    /** A write that ends as soon as it is ready. */
+    static CompletableFuture<Void> invalidate(Place place, Written written, String owner, Duration wait) {
+        return begin(place, written, owner, wait, () -> CompletableFuture.completedFuture(null))
+                .thenAccept(LeaseContext::releaseAsync);
     }
 
-    /** Ends the write as soon as it is ready. */
-    public CompletableFuture<Void> invalidate() {
-        return ready.thenAccept(LeaseContext::releaseAsync);
+    private void attemptOrFail(int number) {
+        try {
+            attempt(number);
+        } catch (RuntimeException e) {
+            ready.completeExceptionally(e);
+        }
     }
 
     private void attempt(int number) {
@@ -71,7 +74,8 @@ public final class Write {
                 failed(number, refusal);
             } else {
                 CompletableFuture.completedFuture(lease)
-                        .thenCompose(held -> noting.apply(held).thenRun(() -> requireHeld(held)))
+                        .thenCompose(held -> CompletableFuture.allOf(noting.apply(held), alongside.get())
+                                .thenRun(() -> requireHeld(held)))
                         .whenComplete((noted, failure) -> noted(number, lease, failure));
             }
         });
@@ -95,18 +99,18 @@ public final class Write {
     }
 
     private void failed(int number, Throwable failure) {
-        Throwable why = causeOf(failure);
-        boolean isLoss = why instanceof WhatnotException refusal
-                && (refusal.code() == ErrorCode.LEASE_LOST || refusal.code() == ErrorCode.SESSION_EXPIRED);
-        if (isLoss && number < ATTEMPTS_MAX && !ready.isDone()) {
-            try {
-                attempt(number + 1);
-            } catch (RuntimeException e) {
-                ready.completeExceptionally(e);
-            }
+        if (hasCode(failure, ErrorCode.LEASE_LOST, ErrorCode.SESSION_EXPIRED)
+                && number < ATTEMPTS_MAX
+                && !ready.isDone()) {
+            attemptOrFail(number + 1);
         } else {
-            ready.completeExceptionally(why);
+            ready.completeExceptionally(causeOf(failure));
         }
+    }
+
+    static boolean hasCode(Throwable failure, ErrorCode... codes) {
+        return causeOf(failure) instanceof WhatnotException refusal
+                && List.of(codes).contains(refusal.code());
     }
 
     static Throwable causeOf(Throwable failure) {

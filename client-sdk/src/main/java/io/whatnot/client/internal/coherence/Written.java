@@ -9,7 +9,6 @@ import io.whatnot.client.Consistency;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Op;
 import io.whatnot.client.Put;
-import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
@@ -33,11 +32,6 @@ sealed interface Written {
 
     /** Does what is possible before the grant. Returns the step that notes the keys under the lease. */
     Function<LeaseContext, CompletableFuture<?>> prepare(Place place);
-
-    private static boolean hasCode(Throwable failure, ErrorCode... codes) {
-        return Write.causeOf(failure) instanceof WhatnotException refusal
-                && List.of(codes).contains(refusal.code());
-    }
 
     /** Makes each reader drop the whole stripes of these notes. It needs no room in the cluster. */
     private static CompletableFuture<Void> deleteNotes(Place place, String path) {
@@ -64,14 +58,20 @@ sealed interface Written {
 
     /** Adds the keys to the notes of their stripes. */
     final class Keys implements Written {
+        private final List<KeyHash> keys;
         private final SortedMap<Integer, List<Integer>> bitsByStripe;
         private final LongSupplier random;
 
         Keys(Collection<KeyHash> keys, LongSupplier random) {
+            this.keys = List.copyOf(keys);
             this.bitsByStripe = keys.stream()
                     .distinct()
                     .collect(groupingBy(KeyHash::stripe, TreeMap::new, mapping(KeyHash::bits, toList())));
             this.random = random;
+        }
+
+        List<KeyHash> keys() {
+            return keys;
         }
 
         @Override
@@ -107,10 +107,10 @@ sealed interface Written {
                     .putAsync(place.notes(stripe), after.value(), ifUnchanged)
                     .<Void>thenApply(put -> null)
                     .exceptionallyCompose(failure -> {
-                        if (hasCode(failure, ErrorCode.RESOURCE_EXHAUSTED)) {
+                        if (Write.hasCode(failure, ErrorCode.RESOURCE_EXHAUSTED)) {
                             return deleteNotes(place, place.notes(stripe));
                         }
-                        if (!hasCode(
+                        if (!Write.hasCode(
                                 failure,
                                 ErrorCode.CONDITION_FAILED,
                                 ErrorCode.ELEMENT_EXISTS,

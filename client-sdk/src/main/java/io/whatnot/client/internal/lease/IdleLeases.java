@@ -53,6 +53,11 @@ final class IdleLeases {
         }
     }
 
+    /** Whether three quarters of the limit are used. */
+    boolean areMany() {
+        return targets >= targetsMax - targetsMax / 4;
+    }
+
     private void sweep() {
         for (CachedLease lease : List.copyOf(leases)) {
             lease.idleSweeps = lease.takeChecked() ? 1 : lease.idleSweeps + 1;

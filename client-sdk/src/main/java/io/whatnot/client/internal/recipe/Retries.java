@@ -11,7 +11,7 @@ import org.slf4j.Logger;
  * Repeats an attempt of a recipe that never gives up. If the recipe does not work for several seconds, the log and
  * {@code health()} report it. Guarded by the client lock.
  */
-final class Retries {
+public final class Retries {
     private static final Backoff BACKOFF = new Backoff(50, 1_000);
     private static final long REPORT_MILLIS = 5_000;
 
@@ -36,7 +36,7 @@ final class Retries {
      * @param object the description of the recipe, such as "the candidacy at /jobs in shop"
      * @param attempt runs under the lock
      */
-    Retries(ClientContext context, Logger log, String object, Runnable attempt) {
+    public Retries(ClientContext context, Logger log, String object, Runnable attempt) {
         this.context = context;
         this.log = log;
         this.object = object;
@@ -46,7 +46,7 @@ final class Retries {
     }
 
     /** Records a failed attempt, and schedules the next. */
-    void failed(@Nullable String why) {
+    public void failed(@Nullable String why) {
         if (!context.bodies().isClosing()) {
             hindered(why + "; the client keeps trying");
             retry.start(BACKOFF.millis(++failures, context.random()));
@@ -54,7 +54,7 @@ final class Retries {
     }
 
     /** Schedules an attempt that does not follow a failure. */
-    void after(long millis) {
+    public void after(long millis) {
         if (!context.bodies().isClosing()) {
             retry.start(millis);
         }
@@ -81,7 +81,7 @@ final class Retries {
         context.lock().later(() -> log.warn("{} {}", object, text));
     }
 
-    void succeeded() {
+    public void succeeded() {
         if (state == State.REPORTED) {
             context.lock().later(() -> log.info("{} works again", object));
         }
@@ -89,7 +89,7 @@ final class Retries {
     }
 
     /** Cancels the next attempt, and withdraws the report. */
-    void stop() {
+    public void stop() {
         health.clear();
         state = State.WORKING;
         failures = 0;

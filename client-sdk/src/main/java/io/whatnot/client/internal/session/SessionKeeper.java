@@ -127,15 +127,41 @@ public final class SessionKeeper {
         if (heartbeats == null) {
             return "there is no session yet: " + sender.lastHeard();
         }
-        long leftNanos = session.aliveUntilNanos() - leaseNanos();
-        if (leftNanos < TimeUnit.MILLISECONDS.toNanos(heartbeats.periodMillis())) {
-            return "no node confirms session " + session.id() + ": " + sender.lastHeard();
+        String unconfirmed = unconfirmed(session, heartbeats);
+        if (unconfirmed != null) {
+            return unconfirmed;
         }
         long recoveryMillis = sender.recoveryLeftMillis();
         return recoveryMillis == 0
                 ? null
                 : "the cluster has lost its memory, and grants no new locks for another "
                         + ReadableDuration.ofMillis(recoveryMillis);
+    }
+
+    /** Whether this is the open session, in this epoch, and the client can prove that it has not ended. */
+    public boolean isProven(long id, long epoch) {
+        return current != null
+                && current.id() == id
+                && current.isOpenIn(epoch)
+                && current.aliveUntilNanos() - leaseNanos() > 0;
+    }
+
+    /**
+     * Says why the client knows that it has lost its cluster; null if it does not, as before its first session. Unlike {@link
+     * #problem}, it opens no session.
+     */
+    public @Nullable String cutOff() {
+        if (current != null && heartbeats != null) {
+            return unconfirmed(current, heartbeats);
+        }
+        return closing.isEmpty() ? null : "its session has run out: " + sender.lastHeard();
+    }
+
+    private @Nullable String unconfirmed(ClientSession session, Heartbeats beats) {
+        long leftNanos = session.aliveUntilNanos() - leaseNanos();
+        return leftNanos < TimeUnit.MILLISECONDS.toNanos(beats.periodMillis())
+                ? "no node confirms session " + session.id() + ": " + sender.lastHeard()
+                : null;
     }
 
     // ---- commands

@@ -1,0 +1,183 @@
+package io.whatnot.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whatnot.client.Namespace;
+import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.WhatnotException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Wherever a writer fails, no value stays stale beyond its session (C5). */
+final class FailingWriterTest extends Processes {
+    private static final String WRITERS = "/products/coherent-cache/writers";
+
+    private CoherentCache.Change announced() throws Exception {
+        CoherentCache.Change change = writer.announceChange();
+        change.known().get();
+        return change;
+    }
+
+    private List<?> writers() throws InterruptedException {
+        return readerClient.namespace("shop").children(WRITERS);
+    }
+
+    /** Watches are ordered, so the reader has then heard of all that the writers did before. */
+    private void awaitEventsOfReader() throws Exception {
+        CompletableFuture<Void> heard = new CompletableFuture<>();
+        Namespace shop = readerClient.namespace("shop");
+        shop.watch("/mark")
+                .start((at, events) -> heard.complete(null))
+                .started()
+                .get();
+        shop.register("/mark");
+        heard.get();
+    }
+
+    private void cutOffUntilItKnows() {
+        cluster.partition(writerClient);
+        passUntil(() -> {
+            try (CoherentCache.Change change = writer.announceChange()) {
+                return change.known().isCompletedExceptionally();
+            }
+        });
+    }
+
+    @Test
+    void aWriterThatVanishesBetweenItsChangeAndItsInvalidationClearsTheCache() throws Exception {
+        reader.get(KEY);
+        announced();
+        change(KEY);
+        cluster.pause(writerClient);
+        assertThat(reader.get(KEY)).isEqualTo("old");
+        passUntil(() -> reader.get(KEY).equals("new"));
+    }
+
+    @Test
+    void aLoadThatBeganBeforeAWriterVanishedIsNotServed() throws Exception {
+        reader.get(NEIGHBOUR);
+        CoherentCache.Lookup<String> miss = reader.lookup(KEY);
+        announced();
+        cluster.pause(writerClient);
+        passUntil(() -> reader.getIfPresent(NEIGHBOUR) == null);
+        miss.store("old");
+        assertThat(reader.getIfPresent(KEY)).isNull();
+    }
+
+    @Test
+    void aWriterThatClosesInOrderLeavesTheEntries() throws Exception {
+        writer.update(NEIGHBOUR, () -> change(NEIGHBOUR));
+        reader.get(KEY);
+        writerClient.close();
+        assertThat(writers()).isEmpty();
+        awaitEventsOfReader();
+        assertThat(reader.getIfPresent(KEY)).isEqualTo("old");
+    }
+
+    @Test
+    void aWriterThatClosesDuringAChangeClearsTheCache() throws Exception {
+        reader.get(KEY);
+        announced();
+        change(KEY);
+        writerClient.close();
+        until(() -> reader.get(KEY).equals("new"));
+    }
+
+    @Test
+    void aReaderThatVanishesLeavesTheEntriesOfOthers() throws Exception {
+        NamespaceManager other = cluster.client("other");
+        builder(other).build(this::load).get(KEY);
+        reader.get(KEY);
+        cluster.expire(other);
+        awaitEventsOfReader();
+        assertThat(reader.getIfPresent(KEY)).isEqualTo("old");
+    }
+
+    @Test
+    void aWriterRegistersAgainInItsNextSessionAndAfterALossOfMemory() throws Exception {
+        announced().close();
+        Object first = writers();
+        cluster.expire(writerClient);
+        passUntil(() -> writers().size() == 1 && !writers().equals(first));
+
+        cluster.loseMemory();
+        passUntil(() ->
+                readerClient.namespace("shop").exists(WRITERS) && writers().size() == 1);
+    }
+
+    @Test
+    void whatACutOffWriterFailsToInvalidateIsInvalidatedWhenItIsBack() throws Exception {
+        announced().close();
+        cutOffUntilItKnows();
+        passUntil(() -> writers().isEmpty());
+        awaitEventsOfReader();
+        until(() -> reader.get(KEY).equals(reader.getIfPresent(KEY)));
+
+        change(KEY);
+        assertThatThrownBy(writer.invalidateAllAsync(List.of(KEY))::join)
+                .cause()
+                .isInstanceOf(WhatnotException.class)
+                .hasMessageContainingAll("can't reach its cluster", "/products");
+        cluster.heal(writerClient);
+        passUntil(() -> reader.get(KEY).equals("new"));
+    }
+
+    @Test
+    void aProcessDoesNotServeWhatItOwesAndItsHealthTellsOfTheDebt() throws Exception {
+        NamespaceManager paused = cluster.client("paused", options -> options.sessionTtl(Duration.ofMinutes(1)));
+        builder(paused).build(this::load).get(KEY);
+        CoherentCache<Long, String> hasty =
+                builder(writerClient).writeWait(Duration.ofMillis(1)).build(this::load);
+        CoherentCache.Lookup<String> overtaken = hasty.lookup(KEY);
+        cluster.pause(paused);
+
+        change(KEY);
+        Future<Boolean> failed = inThread(() -> {
+            assertThatThrownBy(() -> hasty.invalidate(KEY)).isInstanceOf(WhatnotException.class);
+            return true;
+        });
+        passUntil(failed::isDone);
+        failed.get();
+        overtaken.store("old");
+        assertThat(hasty.lookupNow(KEY).isHit()).isFalse();
+        passUntil(() -> writerClient.health().toString().contains("may serve old values"));
+
+        cluster.resume(paused);
+        passUntil(() -> writerClient.health().isHealthy());
+    }
+
+    @Test
+    void aDebtOfTooManyKeysClearsTheCache() throws Exception {
+        announced().close();
+        cutOffUntilItKnows();
+        passUntil(() -> writers().isEmpty());
+        awaitEventsOfReader();
+        until(() -> reader.get(KEY).equals(reader.getIfPresent(KEY)));
+
+        LongStream.range(0, 3_000)
+                .mapToObj(number -> -number)
+                .forEach(key ->
+                        assertThat(writer.invalidateAllAsync(List.of(key))).isCompletedExceptionally());
+        cluster.heal(writerClient);
+        passUntil(() -> !readerClient.namespace("shop").exists("/products/coherent-cache/notes"));
+        assertThat(reader.getIfPresent(KEY)).isNull();
+    }
+
+    @Test
+    void aProxyOfANamespaceWorks() throws Exception {
+        Namespace shop = writerClient.namespace("shop");
+        Namespace proxy = (Namespace) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Namespace.class},
+                (self, method, arguments) -> method.invoke(shop, arguments));
+        reader.get(KEY);
+        CoherentCache.in(proxy, "/products").build().update(KEY, () -> change(KEY));
+        assertThat(reader.get(KEY)).isEqualTo("new");
+    }
+}
