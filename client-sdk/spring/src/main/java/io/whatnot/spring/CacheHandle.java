@@ -1,11 +1,14 @@
 package io.whatnot.spring;
 
 import io.whatnot.cache.CoherentCache.Lookup;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.cache.support.SimpleValueWrapper;
 
 /**
@@ -28,14 +31,16 @@ final class CacheHandle implements Cache {
             @Nullable CacheScope scope) {}
 
     private final NamedCache cache;
-    private final Supplier<@Nullable CacheScope> scopes;
+
+    /** The call for which Spring has asked for this handle; null for other code, and for plain reads. */
+    private final @Nullable CacheCall call;
 
     private boolean hasMissed;
     private @Nullable Miss awaitingPut;
 
-    CacheHandle(NamedCache cache, Supplier<@Nullable CacheScope> scopes) {
+    CacheHandle(NamedCache cache, @Nullable CacheCall call) {
         this.cache = cache;
-        this.scopes = scopes;
+        this.call = call;
     }
 
     @Override
@@ -75,7 +80,7 @@ final class CacheHandle implements Cache {
     }
 
     private @Nullable ValueWrapper readForPut(Object key, Lookup<ValueWrapper> lookup) {
-        CacheScope scope = scopes.get();
+        CacheScope scope = cache.scope();
         ValueWrapper hit = read(key, lookup, scope);
         if (hit == null && isCalledByAspect()) {
             awaitPut(new Miss(key, lookup, scope));
@@ -120,7 +125,7 @@ final class CacheHandle implements Cache {
     @Override
     @SuppressWarnings("unchecked") // Spring's caches have no type of values
     public <T> @Nullable T get(Object key, Callable<T> loader) {
-        CacheScope scope = scopes.get();
+        CacheScope scope = cache.scope();
         Lookup<ValueWrapper> lookup = cache.entries().lookup(key);
         ValueWrapper hit = read(key, lookup, scope);
         if (hit != null) {
@@ -162,7 +167,7 @@ final class CacheHandle implements Cache {
     @Override
     @SuppressWarnings("unchecked") // Spring's caches have no type of values
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
-        CacheScope scope = scopes.get();
+        CacheScope scope = cache.scope();
         Lookup<ValueWrapper> lookup = cache.entries().lookupNow(key);
         ValueWrapper hit = read(key, lookup, scope);
         if (hit != null) {
@@ -186,14 +191,16 @@ final class CacheHandle implements Cache {
             if (!isCalledByAspect()) {
                 cache.warnOfPut();
             }
-            evict(key);
+            evict(key, Report.ofPut(handler(), key, value));
             return;
         }
-        CacheScope current = scopes.get();
+        CacheScope current = cache.scope();
         if (current != null && !current.equals(miss.scope)) {
             return; // a future or a Mono was completed in another scope, whose data it may show
         }
-        if (miss.scope == null) {
+        if (call != null && call.isInReactiveTransaction()) {
+            cache.storeIfUnwrittenSince(OptionalLong.empty(), miss.lookup, cache.wrap(value));
+        } else if (miss.scope == null) {
             miss.lookup.store(cache.wrap(value));
         } else {
             miss.scope.offer(cache, key, miss.lookup, value);
@@ -208,37 +215,56 @@ final class CacheHandle implements Cache {
 
     @Override
     public void evict(Object key) {
-        if (!evictAfterTransaction(key)) {
-            cache.entries().invalidate(key);
-        }
+        evict(Objects.requireNonNull(key, "the key is null"), Report.ofEviction(handler(), key));
     }
 
-    /** Evicts at once, and again at the end of a transaction. Returns false, because other processes may have had the key. */
+    /** Evicts at once, and again at the end of a transaction or a call. Returns false, because other processes may have had the key. */
     @Override
     public boolean evictIfPresent(Object key) {
-        evictAfterTransaction(key);
-        cache.entries().invalidate(key);
+        evictTwice(Objects.requireNonNull(key, "the key is null"));
         return false;
     }
 
     @Override
     public void clear() {
-        if (!evictAfterTransaction(null)) {
-            cache.entries().invalidateAll();
-        }
+        evict(null, Report.ofEviction(handler(), null));
     }
 
     /** Like {@link #evictIfPresent}, for all keys. */
     @Override
     public boolean invalidate() {
-        evictAfterTransaction(null);
-        cache.entries().invalidateAll();
+        evictTwice(null);
         return false;
     }
 
-    /** Returns false if no transaction is running. A null key stands for all keys. */
-    private boolean evictAfterTransaction(@Nullable Object key) {
-        CacheScope scope = scopes.get();
-        return scope != null && scope.evictAtEnd(cache, key);
+    // A null key stands for all keys.
+
+    private void evict(@Nullable Object key, Report later) {
+        if (!evictAfterTransaction(key, later) && !(call != null && call.evictAtEnd(cache, key, later))) {
+            evictNow(key);
+        }
+    }
+
+    private void evictTwice(@Nullable Object key) {
+        boolean isRepeated = evictAfterTransaction(key, Report.ofEviction(handler(), key));
+        if (call == null || !call.evictFirst(cache, key, !isRepeated)) {
+            evictNow(key);
+        }
+    }
+
+    /** Returns false if no transaction is running. */
+    private boolean evictAfterTransaction(@Nullable Object key, Report report) {
+        CacheScope scope = cache.scope();
+        return scope != null && scope.evictAtEnd(cache, key, report);
+    }
+
+    private void evictNow(@Nullable Object key) {
+        Evictions now = new Evictions();
+        now.add(cache, key, Report.THROW);
+        Patience.await(now.send("the call has dropped the entries of this process"));
+    }
+
+    private Supplier<CacheErrorHandler> handler() {
+        return call != null ? call.handler() : cache.handler();
     }
 }

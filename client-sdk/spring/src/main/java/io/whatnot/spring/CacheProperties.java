@@ -17,6 +17,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param enabled Whether the application gets a coherent CacheManager. Needs whatnot.namespace and io.whatnot:whatnot-cache.
  * @param cachesMax How many caches the application may use.
+ * @param waitingMax How many callers may wait for evictions that take longer than three seconds. Keep it below the size of the
+ *     connection pool.
  * @param defaults The options of all caches.
  * @param caches The options of single caches, by their names.
  */
@@ -24,6 +26,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 record CacheProperties(
         @DefaultValue("false") boolean enabled,
         @DefaultValue("100") int cachesMax,
+        @DefaultValue("4") int waitingMax,
         @DefaultValue Options defaults,
         @DefaultValue Map<String, Options> caches) {
     /**
@@ -79,6 +82,7 @@ record CacheProperties(
         defaults.applyTo(CoherentCache.in(namespace, "/caches/*"), "whatnot.cache.defaults");
         caches.keySet().forEach(name -> applyTo(name, CoherentCache.in(namespace, KeyPath.below("/caches", name))));
         CoherentCacheManager manager = new CoherentCacheManager(namespace, cachesMax, this::applyTo);
+        Options.set("whatnot.cache.waiting-max", waitingMax, manager::waitingMax);
         manager.storeByCopy(this::storesByCopy);
         Stream.concat(caches.keySet().stream(), moreNames.stream())
                 .filter(name -> !name.isEmpty())

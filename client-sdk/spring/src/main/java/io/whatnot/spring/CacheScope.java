@@ -20,5 +20,5 @@ interface CacheScope {
     void offer(NamedCache cache, Object key, Lookup<ValueWrapper> miss, @Nullable Object value);
 
     /** Evicts the key when its transactions end. Returns false if the caller must also evict now. A null key stands for all. */
-    boolean evictAtEnd(NamedCache cache, @Nullable Object key);
+    boolean evictAtEnd(NamedCache cache, @Nullable Object key, Report report);
 }

@@ -1,33 +1,24 @@
 package io.whatnot.spring;
 
 import io.whatnot.cache.CoherentCache.Lookup;
-import io.whatnot.client.WhatnotException;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache.ValueWrapper;
 
 /** The evictions and the loaded values that wait for the end of a database transaction. Futures reach it from other threads. */
 final class CacheTransaction implements CacheScope {
-    /** For each cache. Beyond it, evictions clear the cache, and loaded values are dropped. */
-    static final int KEYS_MAX = 1_000;
+    /** For each cache. Beyond it, loaded values are dropped. */
+    private static final int LOADS_MAX = 1_000;
 
     private record Loaded(Lookup<ValueWrapper> miss, ValueWrapper value) {}
 
-    /** What waits for one cache. */
-    private static final class Pending {
-        final Map<Object, Loaded> loads = new HashMap<>();
-        final Set<Object> evictions = new HashSet<>();
-        boolean evictsAll;
-    }
-
     private final OptionalLong beganNanos;
     private final @Nullable CacheTransaction suspended;
-    private final Map<NamedCache, Pending> caches = new LinkedHashMap<>();
+    private final Evictions evictions = new Evictions();
+    private final Map<NamedCache, Map<Object, Loaded>> loads = new HashMap<>();
+    private volatile boolean isChecked;
     private boolean hasEnded;
 
     /**
@@ -41,16 +32,13 @@ final class CacheTransaction implements CacheScope {
     }
 
     @Override
-    public synchronized boolean evicts(NamedCache cache, Object key) {
-        Pending pending = caches.get(cache);
-        return (pending != null && (pending.evictsAll || pending.evictions.contains(key)))
-                || (suspended != null && suspended.evicts(cache, key));
+    public boolean evicts(NamedCache cache, Object key) {
+        return evictions.has(cache, key) || (suspended != null && suspended.evicts(cache, key));
     }
 
     @Override
     public synchronized @Nullable ValueWrapper loaded(NamedCache cache, Object key) {
-        Pending pending = caches.get(cache);
-        Loaded loaded = pending == null ? null : pending.loads.get(key);
+        Loaded loaded = loads.getOrDefault(cache, Map.of()).get(key);
         return loaded != null && loaded.miss.canStore() ? loaded.value : null;
     }
 
@@ -58,97 +46,59 @@ final class CacheTransaction implements CacheScope {
     @Override
     public synchronized void offer(NamedCache cache, Object key, Lookup<ValueWrapper> miss, @Nullable Object value) {
         if (!hasEnded && !evicts(cache, key)) {
-            Map<Object, Loaded> loads = pending(cache).loads;
-            if (loads.size() < KEYS_MAX) {
-                loads.put(key, new Loaded(miss, cache.wrap(value)));
+            Map<Object, Loaded> ofCache = loads.computeIfAbsent(cache, unused -> new HashMap<>());
+            if (ofCache.size() < LOADS_MAX) {
+                ofCache.put(key, new Loaded(miss, cache.wrap(value)));
             }
         }
     }
 
     @Override
-    public synchronized boolean evictAtEnd(NamedCache cache, @Nullable Object key) {
+    public boolean evictAtEnd(NamedCache cache, @Nullable Object key, Report report) {
         if (suspended != null) {
-            suspended.evictAtEnd(cache, key);
+            suspended.evictAtEnd(cache, key, report);
         }
-        if (hasEnded) {
-            return false;
+        synchronized (this) {
+            if (hasEnded) {
+                return false;
+            }
+            evictions.add(cache, key, report);
         }
-        Pending pending = pending(cache);
-        if (key != null && !pending.evictsAll) {
-            pending.evictions.add(key);
-            pending.loads.remove(key);
-        }
-        if (key == null || pending.evictions.size() > KEYS_MAX) {
-            pending.evictsAll = true;
-            pending.evictions.clear();
-            pending.loads.clear();
+        if (isChecked) { // a later callback, or a listener of the flush
+            check();
         }
         return true;
     }
 
-    private Pending pending(NamedCache cache) {
-        return caches.computeIfAbsent(cache, unused -> new Pending());
-    }
-
     /** Forgets the loaded values, after a rollback to a savepoint. */
     synchronized void dropLoads() {
-        caches.values().forEach(pending -> pending.loads.clear());
+        loads.clear();
+    }
+
+    /** Before the commit. Throws what the application's handler throws if the evictions would fail. */
+    void check() {
+        isChecked = true;
+        Patience.await(evictions.check());
     }
 
     /**
-     * Evicts whatever the outcome, because an inner transaction may have committed the change. Does nothing a second time.
-     *
-     * @throws WhatnotException if an eviction has failed; those of the other caches were tried
+     * Evicts whatever the outcome, because an inner transaction may have committed the change. Does nothing a second time. Throws what
+     * the application's handler throws if an eviction fails.
      */
     void end(boolean hasCommitted) {
-        WhatnotException failure = null;
-        for (Map.Entry<NamedCache, Pending> entry : takeAll().entrySet()) {
-            try {
-                evict(entry.getKey(), entry.getValue());
-                if (hasCommitted) {
-                    entry.getValue()
-                            .loads
-                            .values()
-                            .forEach(loaded ->
-                                    entry.getKey().storeIfUnwrittenSince(beganNanos, loaded.miss, loaded.value));
-                }
-            } catch (WhatnotException e) {
-                if (failure == null) {
-                    failure = explained(entry.getKey(), hasCommitted, e);
-                } else {
-                    failure.addSuppressed(e);
-                }
+        synchronized (this) {
+            hasEnded = true;
+            if (hasCommitted) {
+                loads.forEach((cache, ofCache) -> ofCache.forEach((key, loaded) -> store(cache, key, loaded)));
             }
+            loads.clear();
         }
-        if (failure != null) {
-            throw failure;
-        }
+        Patience.await(evictions.send("the transaction has " + (hasCommitted ? "committed" : "ended")));
     }
 
-    private synchronized Map<NamedCache, Pending> takeAll() {
-        hasEnded = true;
-        Map<NamedCache, Pending> all = new LinkedHashMap<>(caches);
-        caches.clear();
-        return all;
-    }
-
-    private static void evict(NamedCache cache, Pending pending) {
-        if (pending.evictsAll) {
-            cache.entries().invalidateAll();
-        } else {
-            cache.entries().invalidateAll(pending.evictions);
+    private void store(NamedCache cache, Object key, Loaded loaded) {
+        if (!evicts(cache, key)) {
+            cache.storeIfUnwrittenSince(beganNanos, loaded.miss, loaded.value);
         }
-    }
-
-    private static WhatnotException explained(NamedCache cache, boolean hasCommitted, WhatnotException cause) {
-        WhatnotException failure = new WhatnotException(
-                cause.code(),
-                cause.outcome(),
-                "the transaction has " + (hasCommitted ? "committed" : "ended")
-                        + ", but its evictions from the cache \""
-                        + cache.name() + "\" have failed. Other processes may serve old values until you evict again: "
-                        + cause.explanation());
-        failure.initCause(cause);
-        return failure;
     }
 }

@@ -11,14 +11,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.interceptor.CacheErrorHandler;
+import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -26,35 +30,42 @@ import org.springframework.util.ClassUtils;
  * that was loaded before it. The cache of a name is at {@code /caches/NAME}. Null is a value like any other.
  *
  * <p><b>Only loads store values:</b> {@code @Cacheable}, and the methods of {@link Cache} that take a loader. {@code @CachePut}, {@code
- * put} and {@code putIfAbsent} evict the key in all processes, because nothing proves that their value is the latest. An eviction
- * blocks its thread, also when it follows a future or a {@code Mono}. If it fails, it throws {@link
- * io.whatnot.client.WhatnotException}, and other processes may serve the old value. Reads of futures and publishers never block, so
- * they store nothing until the lease that they ask for has arrived.
+ * put} and {@code putIfAbsent} evict the key in all processes, because nothing proves that their value is the latest. A call returns,
+ * and its future or publisher completes, when its evictions are done. Reads of futures and publishers never block, so they store
+ * nothing until the lease that they ask for has arrived. Without Spring Boot, also declare a {@link CoherentCacheAdvice}.
+ *
+ * <p><b>Failures</b> go to the application's {@link CacheErrorHandler}, as a {@link io.whatnot.client.WhatnotException}. A process that
+ * knows that its evictions would fail tells that before the commit, so the default handler rolls the change back. An eviction that
+ * fails later is repeated until it succeeds. If a process that has evicted from a cache dies, all others drop that cache.
  *
  * <p><b>In a transaction,</b> evictions run at its end, also after a rollback. Until then its thread does not read these keys from the
  * cache. Loaded values are stored after the commit, if no eviction can have come since the transaction began. The manager learns that
- * time from the transaction managers that are beans; in other transactions it stores nothing. It can't see reactive transactions.
+ * time from the transaction managers that are beans; in other transactions, and in reactive ones, it stores nothing.
  * The same holds for a persistence context that outlasts transactions ({@code spring.jpa.open-in-view}), whose age the starter takes from
  * the web request. Under {@code SUPPORTS} or {@code NOT_SUPPORTED} without a transaction, and inside a transaction of another manager, it
  * stores nothing.
  *
- * <p><b>Keys</b> may be of any class. Those without a {@linkplain io.whatnot.cache.KeyText text} are evicted together. Arguments in a
+ * <p><b>Keys</b> may be of any class. Those without a {@linkplain io.whatnot.cache.KeyText text} are evicted with all others. Arguments in a
  * {@code SimpleKey} count one by one, and may be arrays.
  */
 public final class CoherentCacheManager implements CacheManager, BeanFactoryAware, SmartInitializingSingleton {
     private static final int CACHES_MAX_DEFAULT = 100;
-    private static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent(
+    static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent(
             "org.springframework.transaction.TransactionManager", CoherentCacheManager.class.getClassLoader());
 
     private final Namespace namespace;
     private final int cachesMax;
     private final BiConsumer<String, CoherentCache.Builder<Object>> options;
-    private final Supplier<@Nullable CacheScope> scopes = HAS_TRANSACTIONS ? SpringTransactions::current : () -> null;
+    private final NamedCache.Shared shared = new NamedCache.Shared(
+            HAS_TRANSACTIONS ? SpringTransactions::current : () -> null, this::errorHandler, new Patience());
 
     private final Map<String, NamedCache> caches = new ConcurrentHashMap<>();
     private final List<Consumer<NamedCache>> listeners = new ArrayList<>();
     private Predicate<String> storesByCopy = name -> false;
     private @Nullable BeanFactory beans;
+
+    /** Null until the application's beans exist. */
+    private volatile @Nullable CacheAnnotations annotations;
 
     /** Up to 100 caches with the default options. */
     public CoherentCacheManager(Namespace namespace) {
@@ -64,8 +75,7 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
     /**
      * Caches with options.
      *
-     * @param cachesMax how many names there may be: at least 1. Each cache takes up to 256 {@linkplain
-     *     io.whatnot.client.NamespaceManager.Builder#cachedLeases cached leases}
+     * @param cachesMax how many names there may be: at least 1.
      * @param options gets the name and the builder of each cache, before its first use
      */
     public CoherentCacheManager(
@@ -93,6 +103,23 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
     }
 
     /**
+     * How many callers may wait for evictions that take longer than three seconds. Each holds a thread, and mostly a connection, so
+     * keep it below the size of the database's pool. Further changes of such a cache are refused. Default: 4.
+     */
+    public void waitingMax(int callers) {
+        if (callers < 0) {
+            throw new IllegalArgumentException(
+                    "the limit of waiting callers is " + callers + ", but must be 0 or more");
+        }
+        shared.patience().waitingMax(callers);
+    }
+
+    private CacheErrorHandler errorHandler() {
+        CacheAnnotations known = annotations;
+        return known == null ? new SimpleCacheErrorHandler() : known.errorHandler();
+    }
+
+    /**
      * Returns a new handle of the cache with that name. Your code may keep and share it. A {@code CacheResolver} or a manager around
      * this one must get a new handle for each call of a method, as Spring's do.
      *
@@ -103,7 +130,12 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
     @Override
     public Cache getCache(String name) {
         NamedCache cache = caches.get(name);
-        return new CacheHandle(cache != null ? cache : create(name), scopes);
+        NamedCache named = cache != null ? cache : create(name);
+        CacheCall call = CacheCall.resolving();
+        if (call != null) {
+            call.uses(named);
+        }
+        return named.handle(call);
     }
 
     private synchronized NamedCache create(String name) {
@@ -116,7 +148,7 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
                     + cachesMax + " caches already. Put what varies into the keys instead of the names, or raise"
                     + " whatnot.cache.caches-max (cachesMax of the CoherentCacheManager)");
         }
-        NamedCache cache = new NamedCache(name, build(name), storesByCopy.test(name));
+        NamedCache cache = new NamedCache(name, build(name), storesByCopy.test(name), shared);
         caches.put(name, cache);
         listeners.forEach(listener -> listener.accept(cache));
         return cache;
@@ -133,10 +165,14 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
         }
     }
 
-    /** The names that this process has used. The starter uses all names in the properties at its start. */
+    /** The names that this process has used, or has in annotations. The starter uses all names in the properties at its start. */
     @Override
     public Collection<String> getCacheNames() {
-        return List.copyOf(caches.keySet());
+        CacheAnnotations known = annotations;
+        return Stream.concat(caches.keySet().stream(), known == null ? Stream.empty() : known.cacheNames().stream())
+                .distinct()
+                .limit(cachesMax)
+                .toList();
     }
 
     /** Calls the listener for each cache, now and when one is created. */
@@ -156,6 +192,16 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
     public void afterSingletonsInstantiated() {
         if (HAS_TRANSACTIONS && beans != null) {
             SpringTransactions.listenToManagers(beans);
+        }
+        if (beans instanceof ConfigurableListableBeanFactory listable) {
+            CacheAnnotations found = new CacheAnnotations(listable);
+            annotations = found;
+            if (found.lackAdvice()) {
+                LoggerFactory.getLogger(CoherentCacheManager.class)
+                        .warn("coherent caches don't see when annotated methods begin and end, so beforeInvocation and"
+                                + " reactive transactions can leave stale values. Declare a CoherentCacheAdvice in a static"
+                                + " @Bean method, and let @EnableCaching use proxies");
+            }
         }
     }
 }

@@ -8,11 +8,14 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import org.springframework.cache.Cache;
 import org.springframework.cache.Cache.ValueWrapper;
+import org.springframework.cache.interceptor.CacheErrorHandler;
 
 /** What all {@linkplain CacheHandle handles} of one name share. */
 final class NamedCache {
@@ -23,12 +26,18 @@ final class NamedCache {
     /** The latest asynchronous load of each key, while it runs. */
     private final Map<Object, Load> loads = new ConcurrentHashMap<>();
 
+    private final Shared shared;
+    private final AtomicInteger slowSteps = new AtomicInteger();
     private final Keeping keeping;
     private final Turns turns = new Turns();
     private final LongAdder unproven = new LongAdder();
     private final AtomicBoolean hasWarnedOfPut = new AtomicBoolean();
 
-    NamedCache(String name, CoherentCache<Object, ValueWrapper> entries, boolean storesByCopy) {
+    /** What the caches of a manager share. */
+    record Shared(Supplier<@Nullable CacheScope> scopes, Supplier<CacheErrorHandler> handler, Patience patience) {}
+
+    NamedCache(String name, CoherentCache<Object, ValueWrapper> entries, boolean storesByCopy, Shared shared) {
+        this.shared = shared;
         this.keeping = new Keeping(name, storesByCopy);
         this.name = name;
         this.entries = entries;
@@ -40,6 +49,29 @@ final class NamedCache {
 
     CoherentCache<Object, ValueWrapper> entries() {
         return entries;
+    }
+
+    Cache handle(@Nullable CacheCall call) {
+        return new CacheHandle(this, call);
+    }
+
+    /** That of the current thread; null if it reads only current data. */
+    @Nullable
+    CacheScope scope() {
+        return shared.scopes.get();
+    }
+
+    Supplier<CacheErrorHandler> handler() {
+        return shared.handler;
+    }
+
+    Patience patience() {
+        return shared.patience;
+    }
+
+    /** How many of its running evictions and registrations {@link Patience} has found slow. */
+    AtomicInteger slowSteps() {
+        return slowSteps;
     }
 
     /** See {@link Keeping#wrap}. */

@@ -17,7 +17,6 @@ import org.springframework.util.ObjectUtils;
  */
 final class SpringKeyText implements Function<Object, String> {
     private static final Logger LOG = LoggerFactory.getLogger(CoherentCacheManager.class);
-    private static final String UNKNOWN = "?";
 
     private final String cache;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
@@ -48,7 +47,7 @@ final class SpringKeyText implements Function<Object, String> {
                         cache,
                         key.getClass().getName());
             }
-            return UNKNOWN;
+            return KeyText.UNKNOWN;
         }
     }
 }

@@ -4,8 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.Ordered;
 import org.springframework.transaction.ConfigurableTransactionManager;
@@ -17,10 +15,8 @@ import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Gives each of Spring's transactions a {@link CacheTransaction}. No other class needs spring-tx, which is optional. */
+/** Gives each of Spring's transactions a {@link CacheTransaction}. Needs spring-tx, which is optional. */
 final class SpringTransactions {
-    private static final Logger LOG = LoggerFactory.getLogger(CoherentCacheManager.class);
-
     /** The class that holds a JPA EntityManager. Hibernate's holder of a session extends it. */
     private static final String PERSISTENCE_CONTEXT = "org.springframework.orm.jpa.EntityManagerHolder";
 
@@ -86,12 +82,8 @@ final class SpringTransactions {
     /** Lets the transaction managers report when their transactions begin. */
     static void listenToManagers(BeanFactory beans) {
         for (TransactionManager manager : beans.getBeanProvider(TransactionManager.class)) {
-            if (manager instanceof ReactiveTransactionManager) {
-                LOG.warn(
-                        "coherent caches can't see the reactive transactions of {}, and may keep stale values. Put"
-                                + " @Cacheable and @CacheEvict on methods that are called outside of these transactions",
-                        manager.getClass().getName());
-            } else if (manager instanceof ConfigurableTransactionManager configurable) {
+            if (!(manager instanceof ReactiveTransactionManager)
+                    && manager instanceof ConfigurableTransactionManager configurable) {
                 // A copy, because a running transaction may be reading the list.
                 List<TransactionExecutionListener> listeners =
                         new ArrayList<>(configurable.getTransactionExecutionListeners());
@@ -159,6 +151,11 @@ final class SpringTransactions {
         @Override
         public void savepointRollback(Object savepoint) {
             transaction.dropLoads();
+        }
+
+        @Override
+        public void beforeCommit(boolean isReadOnly) {
+            transaction.check();
         }
 
         /** Only an exception from {@code afterCommit} reaches the caller. It skips all later callbacks, so the last one throws it. */

@@ -82,6 +82,11 @@ public class WhatnotCacheAutoConfiguration {
     @EnableConfigurationProperties(CacheProperties.class)
     static class WithModule {
         @Bean
+        static CoherentCacheAdvice whatnotCacheAdvice() {
+            return new CoherentCacheAdvice();
+        }
+
+        @Bean
         @ConditionalOnMissingBean(CacheManager.class)
         CoherentCacheManager cacheManager(
                 ObjectProvider<Namespace> namespace, CacheProperties properties, Environment environment) {

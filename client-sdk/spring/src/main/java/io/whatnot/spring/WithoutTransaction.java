@@ -31,9 +31,9 @@ record WithoutTransaction(
     }
 
     @Override
-    public boolean evictAtEnd(NamedCache cache, @Nullable Object key) {
+    public boolean evictAtEnd(NamedCache cache, @Nullable Object key, Report report) {
         if (suspended != null) {
-            suspended.evictAtEnd(cache, key);
+            suspended.evictAtEnd(cache, key, report);
         }
         return false;
     }

@@ -3,14 +3,20 @@ package io.whatnot.spring;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.testing.LocalCluster;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.CachingConfigurer;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.interceptor.CacheErrorHandler;
+import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.transaction.SavepointManager;
@@ -33,11 +39,18 @@ final class CachingInstance implements AutoCloseable {
         client = cluster.client(name);
         caches = new CoherentCacheManager(
                 client.namespace("shop"), 3, (cache, builder) -> builder.readWait(Duration.ofMinutes(1)));
-        context.register(Caching.class, Catalog.class);
+        context.register(Caching.class, Catalog.class, CoherentCacheAdvice.class);
         context.registerBean(CoherentCacheManager.class, () -> caches);
         context.registerBean(Database.class, () -> database);
         context.refresh();
         catalog = context.getBean(Catalog.class);
+    }
+
+    /** From now on the handler ignores failed evictions, and adds their keys and messages to the list. */
+    List<String> ignoreFailures() {
+        List<String> told = new CopyOnWriteArrayList<>();
+        context.getBean(Caching.class).ignored = told;
+        return told;
     }
 
     Cache products() {
@@ -57,7 +70,24 @@ final class CachingInstance implements AutoCloseable {
 
     @Configuration(proxyBeanMethods = false)
     @EnableCaching
-    static class Caching {}
+    static class Caching implements CachingConfigurer {
+        /** Null while failures are thrown. */
+        volatile @Nullable List<String> ignored;
+
+        @Override
+        public CacheErrorHandler errorHandler() {
+            return new SimpleCacheErrorHandler() {
+                @Override
+                public void handleCacheEvictError(RuntimeException failure, Cache cache, Object key) {
+                    List<String> told = ignored;
+                    if (told == null) {
+                        throw failure;
+                    }
+                    told.add(key + ": " + failure.getMessage());
+                }
+            };
+        }
+    }
 
     /** The tests pass in what the methods do. */
     static class Catalog {
@@ -111,6 +141,26 @@ final class CachingInstance implements AutoCloseable {
         @CacheEvict(cacheNames = "products", key = "#p0")
         public void evict(Object key) {}
 
+        @CacheEvict(cacheNames = "products", key = "#p0")
+        public void change(Object key, Runnable body) {
+            body.run();
+        }
+
+        @CacheEvict(cacheNames = "products", key = "#p0")
+        public Mono<String> changeMono(Object key, Mono<String> result) {
+            return result;
+        }
+
+        @CacheEvict(cacheNames = "products", key = "#p0")
+        public CompletableFuture<String> changeLater(Object key, CompletableFuture<String> result) {
+            return result;
+        }
+
+        @CacheEvict(cacheNames = "products", key = "#p0", beforeInvocation = true)
+        public Mono<String> evictBeforeMono(Object key, Mono<String> result) {
+            return result;
+        }
+
         @CacheEvict(cacheNames = "products", key = "#p0", beforeInvocation = true)
         public void evictBefore(Object key, Runnable body) {
             body.run();
@@ -129,6 +179,7 @@ final class CachingInstance implements AutoCloseable {
     @SuppressWarnings("serial") // never serialized
     static final class Database extends AbstractPlatformTransactionManager {
         private boolean isOpen;
+        final AtomicInteger commits = new AtomicInteger();
 
         Database() {
             setNestedTransactionAllowed(true);
@@ -150,7 +201,9 @@ final class CachingInstance implements AutoCloseable {
         }
 
         @Override
-        protected void doCommit(DefaultTransactionStatus status) {}
+        protected void doCommit(DefaultTransactionStatus status) {
+            commits.incrementAndGet();
+        }
 
         @Override
         protected void doRollback(DefaultTransactionStatus status) {}

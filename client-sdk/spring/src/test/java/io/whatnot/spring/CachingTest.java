@@ -473,7 +473,7 @@ final class CachingTest {
 
         @Test
         void tooManyEvictionsClearTheCache() {
-            for (int evictions : List.of(CacheTransaction.KEYS_MAX, CacheTransaction.KEYS_MAX + 1)) {
+            for (int evictions : List.of(Evictions.KEYS_MAX, Evictions.KEYS_MAX + 1)) {
                 b.read(0, "old");
                 b.read("other", "old");
                 commit(() -> {
@@ -489,12 +489,22 @@ final class CachingTest {
         @Test
         void aFailedEvictionReachesTheCallerAfterAllCallbacks() {
             List<String> calls = new ArrayList<>();
-            CompletableFuture<Void> done = withoutCluster(
-                    a,
-                    () -> commit(() -> {
-                        a.catalog.evict(KEY);
-                        afterCommit(() -> calls.add("called"));
-                    }));
+            CompletableFuture<Void> cutOff = new CompletableFuture<>();
+            CompletableFuture<Void> done = CompletableFuture.runAsync(() -> commit(() -> {
+                a.catalog.evict(KEY);
+                afterCommit(() -> calls.add("called"));
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void beforeCompletion() {
+                        cluster.partition(a.client);
+                        cutOff.complete(null);
+                    }
+                });
+            }));
+            CompletableFuture.anyOf(cutOff, done).join();
+            while (!done.isDone()) {
+                cluster.pass(Duration.ofSeconds(1));
+            }
             assertThatThrownBy(done::join)
                     .cause()
                     .isInstanceOf(WhatnotException.class)

@@ -1,0 +1,154 @@
+package io.whatnot.spring;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.interceptor.CacheErrorHandler;
+
+/**
+ * One call of an annotated method that changes data or returns a publisher. It learns its caches while Spring resolves them, and takes
+ * over the evictions that no transaction takes. A publisher goes through {@link #begin} and {@link #end} for each subscription.
+ */
+final class CacheCall {
+    private static final ThreadLocal<@Nullable CacheCall> RESOLVING = new ThreadLocal<>();
+
+    /** An eviction before the method, which is repeated after it. A null key stands for all. */
+    private record Early(NamedCache cache, @Nullable Object key) {}
+
+    private final Supplier<CacheErrorHandler> handler;
+    private final @Nullable Report refusal;
+
+    /** Null if the call goes on in other threads. */
+    private final @Nullable Thread thread;
+
+    /** With whether a transaction of the thread will check them. */
+    private final Map<NamedCache, Boolean> caches = new LinkedHashMap<>();
+
+    private final Evictions evictions = new Evictions();
+    private final List<Early> repeats = new ArrayList<>();
+    private final List<CompletableFuture<Runnable>> running = new ArrayList<>();
+    private boolean isOver;
+    private volatile boolean isInReactiveTransaction;
+
+    /** @param refusal tells that the method should not run; null if it changes nothing */
+    CacheCall(Supplier<CacheErrorHandler> handler, @Nullable Report refusal, boolean isAsynchronous) {
+        this.handler = handler;
+        this.refusal = refusal;
+        this.thread = isAsynchronous ? null : Thread.currentThread();
+    }
+
+    /** Makes it the call for which this thread resolves caches; null for none. */
+    static void resolveFor(@Nullable CacheCall call) {
+        if (call == null) {
+            RESOLVING.remove();
+        } else {
+            RESOLVING.set(call);
+        }
+    }
+
+    static @Nullable CacheCall resolving() {
+        return RESOLVING.get();
+    }
+
+    Supplier<CacheErrorHandler> handler() {
+        return handler;
+    }
+
+    synchronized void uses(NamedCache cache) {
+        if (refusal != null) {
+            caches.put(cache, cache.scope() instanceof CacheTransaction);
+        }
+    }
+
+    boolean changesData() {
+        return refusal != null;
+    }
+
+    boolean isInReactiveTransaction() {
+        return isInReactiveTransaction;
+    }
+
+    /** From now on it stores nothing. */
+    void enterReactiveTransaction() {
+        isInReactiveTransaction = true;
+    }
+
+    // ---- evictions
+
+    /** A resolver or a decorator may keep a handle, and use it for other calls. */
+    private boolean isRunning() {
+        return !isOver && (thread == null || thread.equals(Thread.currentThread()));
+    }
+
+    /** Returns false if the caller must evict. */
+    synchronized boolean evictAtEnd(NamedCache cache, @Nullable Object key, Report report) {
+        if (isRunning()) {
+            evictions.add(cache, key, report);
+        }
+        return isRunning();
+    }
+
+    /** Begins an eviction that the method waits for. Returns false if the caller must evict. */
+    synchronized boolean evictFirst(NamedCache cache, @Nullable Object key, boolean repeatsIt) {
+        if (!isRunning()) {
+            return false;
+        }
+        Evictions now = new Evictions();
+        now.add(cache, key, Report.ofEviction(handler, key));
+        running.add(now.send("the method has not run yet"));
+        if (repeatsIt) {
+            repeats.add(new Early(cache, key));
+        }
+        return true;
+    }
+
+    // ---- steps, with results as those of Evictions
+
+    /** Before the method. In a transaction it only waits for the registration, because the commit is checked with the real keys. */
+    synchronized CompletableFuture<Runnable> begin() {
+        Evictions quietly = new Evictions();
+        caches.forEach((cache, isInTransaction) -> {
+            if (refusal != null && !isInTransaction && !isInReactiveTransaction) {
+                evictions.expect(cache, refusal);
+            } else {
+                quietly.expect(cache, (failure, handle) -> {});
+            }
+        });
+        List<CompletableFuture<Runnable>> steps = takeRunning();
+        steps.add(evictions.check());
+        steps.add(quietly.check());
+        quietly.send(""); // it has no keys
+        return Evictions.all(steps);
+    }
+
+    /**
+     * After the method, also if it has failed.
+     *
+     * @param transaction those of the reactive transaction around the call; null if there is none
+     */
+    synchronized CompletableFuture<Runnable> end(@Nullable Evictions transaction) {
+        repeats.forEach(early -> evictions.add(early.cache, early.key, Report.ofEviction(handler, early.key)));
+        List<CompletableFuture<Runnable>> steps = takeRunning();
+        if (transaction == null) {
+            steps.add(evictions.send("the method has run"));
+        } else {
+            evictions.moveTo(transaction);
+        }
+        return Evictions.all(steps);
+    }
+
+    /** Leaves all later evictions to their callers. */
+    synchronized void close() {
+        isOver = true;
+    }
+
+    private List<CompletableFuture<Runnable>> takeRunning() {
+        List<CompletableFuture<Runnable>> steps = new ArrayList<>(running);
+        running.clear();
+        return steps;
+    }
+}
