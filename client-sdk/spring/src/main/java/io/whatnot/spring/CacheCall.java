@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.aopalliance.intercept.Joinpoint;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.interceptor.CacheErrorHandler;
 
@@ -15,6 +17,9 @@ import org.springframework.cache.interceptor.CacheErrorHandler;
  */
 final class CacheCall {
     private static final ThreadLocal<@Nullable CacheCall> RESOLVING = new ThreadLocal<>();
+
+    /** Those whose methods the thread is in, the outermost first. Null for none. */
+    private static final ThreadLocal<@Nullable List<CacheCall>> RUNNING = new ThreadLocal<>();
 
     /** An eviction before the method, which is repeated after it. A null key stands for all. */
     private record Early(NamedCache cache, @Nullable Object key) {}
@@ -32,6 +37,7 @@ final class CacheCall {
     private final List<Early> repeats = new ArrayList<>();
     private final List<CompletableFuture<Runnable>> running = new ArrayList<>();
     private boolean isOver;
+    private volatile boolean hasCommitted;
     private volatile boolean isInReactiveTransaction;
 
     /** @param refusal tells that the method should not run; null if it changes nothing */
@@ -54,6 +60,37 @@ final class CacheCall {
         return RESOLVING.get();
     }
 
+    /** The calls that a transaction of this thread is part of. */
+    static List<CacheCall> running() {
+        List<CacheCall> calls = RUNNING.get();
+        return calls == null ? List.of() : calls;
+    }
+
+    /** Runs the method. */
+    @Nullable
+    Object run(Joinpoint method) throws Throwable {
+        List<CacheCall> outer = running();
+        RUNNING.set(Stream.concat(outer.stream(), Stream.of(this)).toList());
+        try {
+            return method.proceed();
+        } finally {
+            if (outer.isEmpty()) {
+                RUNNING.remove();
+            } else {
+                RUNNING.set(outer);
+            }
+        }
+    }
+
+    /** A transaction inside the method has committed, or may have. */
+    void committed() {
+        hasCommitted = true;
+    }
+
+    boolean hasCommitted() {
+        return hasCommitted;
+    }
+
     Supplier<CacheErrorHandler> handler() {
         return handler;
     }
@@ -62,6 +99,11 @@ final class CacheCall {
         if (refusal != null) {
             caches.put(cache, cache.scope() instanceof CacheTransaction);
         }
+    }
+
+    /** Whether it changes the data of a coherent cache. */
+    synchronized boolean hasCaches() {
+        return !caches.isEmpty();
     }
 
     boolean changesData() {
@@ -106,6 +148,11 @@ final class CacheCall {
         return true;
     }
 
+    /** For a change whose keys nobody can tell. */
+    synchronized void clearAtEnd() {
+        caches.keySet().forEach(cache -> evictions.add(cache, null, Report.ofEviction(handler, null)));
+    }
+
     // ---- steps, with results as those of Evictions
 
     /** Before the method. In a transaction it only waits for the registration, because the commit is checked with the real keys. */
@@ -121,8 +168,16 @@ final class CacheCall {
         List<CompletableFuture<Runnable>> steps = takeRunning();
         steps.add(evictions.check());
         steps.add(quietly.check());
+        if (refusal != null) {
+            caches.keySet().forEach(cache -> evictions.expect(cache, refusal)); // for a transaction inside the method
+        }
         quietly.send(""); // it has no keys
         return Evictions.all(steps);
+    }
+
+    /** Before the commit of a transaction inside the method. */
+    CompletableFuture<Runnable> check() {
+        return evictions.check();
     }
 
     /**

@@ -3,6 +3,7 @@ package io.whatnot.spring;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Method;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -25,14 +26,15 @@ final class CacheCalls implements MethodInterceptor {
     @Override
     public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
         Method method = invocation.getMethod();
-        Report refusal = refusalOf(invocation);
+        Collection<CacheOperation> operations = operationsOf(invocation);
+        Report refusal = refusalOf(operations, method);
         boolean isReactive = Patience.HAS_REACTOR && ReactiveCalls.returnsPublisher(method);
         if (refusal == null && !isReactive) {
             return spring.invoke(invocation);
         }
         boolean isFuture = CompletableFuture.class.equals(method.getReturnType());
         CacheCall call = new CacheCall(spring::getErrorHandler, refusal, isReactive || isFuture);
-        Proceeding proceeding = new Proceeding(invocation, call, isReactive);
+        Proceeding proceeding = new Proceeding(invocation, operations, call, isReactive);
         Object result;
         try {
             result = resolvingFor(call, proceeding);
@@ -59,7 +61,11 @@ final class CacheCalls implements MethodInterceptor {
     private @Nullable Object resolvingFor(CacheCall call, Proceeding proceeding) throws Throwable {
         CacheCall.resolveFor(call);
         try {
-            return spring.invoke(proceeding);
+            Object result = spring.invoke(proceeding);
+            if (proceeding.withheld != null) {
+                throw proceeding.withheld;
+            }
+            return result;
         } finally {
             CacheCall.resolveFor(null);
         }
@@ -74,22 +80,23 @@ final class CacheCalls implements MethodInterceptor {
         Patience.await(end(call));
     }
 
-    /** Returns null if the method only reads. Its keys are not known before it has run, so its name stands for them. */
-    private @Nullable Report refusalOf(MethodInvocation invocation) {
+    private Collection<CacheOperation> operationsOf(MethodInvocation invocation) {
         CacheOperationSource source = spring.getCacheOperationSource();
         Object target = invocation.getThis();
         Collection<CacheOperation> operations = source == null || target == null
                 ? null
                 : source.getCacheOperations(invocation.getMethod(), AopProxyUtils.ultimateTargetClass(target));
-        if (operations != null) {
-            for (CacheOperation operation : operations) {
-                if (operation instanceof CacheEvictOperation eviction) {
-                    return Report.ofEviction(
-                            spring::getErrorHandler, eviction.isCacheWide() ? null : invocation.getMethod());
-                }
-                if (operation instanceof CachePutOperation) {
-                    return Report.ofPut(spring::getErrorHandler, invocation.getMethod(), null);
-                }
+        return operations == null ? List.of() : operations;
+    }
+
+    /** Returns null if the method only reads. Its keys are not known before it has run, so the method stands for them. */
+    private @Nullable Report refusalOf(Collection<CacheOperation> operations, Method method) {
+        for (CacheOperation operation : operations) {
+            if (operation instanceof CacheEvictOperation eviction) {
+                return Report.ofEviction(spring::getErrorHandler, eviction.isCacheWide() ? null : method);
+            }
+            if (operation instanceof CachePutOperation) {
+                return Report.ofPut(spring::getErrorHandler, method, null);
             }
         }
         return null;
@@ -100,10 +107,19 @@ final class CacheCalls implements MethodInterceptor {
         private final MethodInvocation invocation;
         private final CacheCall call;
         private final boolean beginsAtSubscription;
+        private final Collection<CacheOperation> operations;
         volatile boolean hasRun;
 
-        Proceeding(MethodInvocation invocation, CacheCall call, boolean beginsAtSubscription) {
+        /** The failure of the method, which Spring was not told. */
+        volatile @Nullable Throwable withheld;
+
+        Proceeding(
+                MethodInvocation invocation,
+                Collection<CacheOperation> operations,
+                CacheCall call,
+                boolean beginsAtSubscription) {
             this.invocation = invocation;
+            this.operations = operations;
             this.call = call;
             this.beginsAtSubscription = beginsAtSubscription;
         }
@@ -115,7 +131,25 @@ final class CacheCalls implements MethodInterceptor {
                 Patience.await(call.begin());
             }
             hasRun = true;
-            return invocation.proceed();
+            try {
+                return call.run(invocation);
+            } catch (Throwable failure) {
+                if (!call.hasCommitted() || !call.hasCaches()) {
+                    throw failure;
+                }
+                // Spring evicts nothing after a failure, but the data has changed.
+                if (operations.stream().allMatch(Proceeding::evictsWithoutResult)) {
+                    withheld = failure;
+                    return null;
+                }
+                call.clearAtEnd();
+                throw failure;
+            }
+        }
+
+        private static boolean evictsWithoutResult(CacheOperation operation) {
+            return operation instanceof CacheEvictOperation
+                    && !(operation.getKey() + operation.getCondition()).contains("#result");
         }
 
         @Override

@@ -124,6 +124,8 @@ final class SpringTransactions {
         private @Nullable CacheTransaction suspendedBefore;
         private @Nullable RuntimeException unreported;
 
+        private boolean commitsChanges;
+
         Ending(CacheTransaction transaction) {
             this.transaction = transaction;
         }
@@ -155,7 +157,11 @@ final class SpringTransactions {
 
         @Override
         public void beforeCommit(boolean isReadOnly) {
+            commitsChanges = !isReadOnly;
             transaction.check();
+            if (commitsChanges) {
+                CacheCall.running().forEach(call -> Patience.await(call.check()));
+            }
         }
 
         /** Only an exception from {@code afterCommit} reaches the caller. It skips all later callbacks, so the last one throws it. */
@@ -185,6 +191,9 @@ final class SpringTransactions {
         /** Spring logs the exceptions of this method. */
         @Override
         public void afterCompletion(int status) {
+            if (commitsChanges && status != STATUS_ROLLED_BACK) {
+                CacheCall.running().forEach(CacheCall::committed);
+            }
             transaction.end(false);
             if (unreported != null) {
                 throw unreported;

@@ -166,6 +166,12 @@ final class CachingInstance implements AutoCloseable {
             body.run();
         }
 
+        @CachePut(cacheNames = "products", key = "#result")
+        public String create(Runnable body) {
+            body.run();
+            return "new key";
+        }
+
         @CacheEvict(cacheNames = "products", allEntries = true)
         public void evictAll() {}
 

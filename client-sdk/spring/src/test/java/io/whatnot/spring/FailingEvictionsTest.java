@@ -135,4 +135,35 @@ final class FailingEvictionsTest extends TwoInstances {
         }
         commit(() -> assertThat(a.read(KEY, "loaded again")).isEqualTo("loaded"));
     }
+
+    @Test
+    void aTransactionInsideAChangingMethodIsCheckedBeforeItsCommit() {
+        assertThatThrownBy(() -> a.catalog.change(KEY, () -> commit(() -> cutOffUntilItKnows(a))))
+                .hasMessageContaining("should not be committed");
+        assertThat(a.database.commits.get()).isZero();
+    }
+
+    @Test
+    void aMethodThatFailsEvictsOnlyIfItHasCommitted() {
+        Runnable commitAndFail = () -> {
+            commit(() -> {});
+            throw new ArithmeticException();
+        };
+        b.read(KEY, "old");
+        b.read("other", "old");
+        assertThatThrownBy(() -> a.catalog.change(
+                        KEY,
+                        () -> commit(() -> {
+                            throw new ArithmeticException();
+                        })))
+                .isInstanceOf(ArithmeticException.class);
+        assertThat(b.read(KEY, "new")).isEqualTo("old");
+
+        assertThatThrownBy(() -> a.catalog.change(KEY, commitAndFail)).isInstanceOf(ArithmeticException.class);
+        assertThat(b.read(KEY, "new")).isEqualTo("new");
+        assertThat(b.read("other", "new")).isEqualTo("old");
+
+        assertThatThrownBy(() -> a.catalog.create(commitAndFail)).isInstanceOf(ArithmeticException.class);
+        assertThat(b.read("other", "new")).as("the key was in the result").isEqualTo("new");
+    }
 }

@@ -118,16 +118,27 @@ final class Registration {
             context.lock().later(() -> told.complete(null));
             return;
         }
-        Throwable why = failure != null
-                ? Write.causeOf(failure)
-                : new WhatnotException(
-                        ErrorCode.SESSION_EXPIRED,
-                        Outcome.NOT_APPLIED,
-                        "the session ended while this process registered as a writer of " + site.place + "; try again");
+        Throwable why = explained(failure == null ? null : Write.causeOf(failure));
         if (!site.all.hasLeft() && !Write.hasCode(why, ErrorCode.PERMISSION_DENIED)) {
             retry.start(BACKOFF.millis(++failures, context.random()));
         }
         context.lock().later(() -> told.completeExceptionally(why));
+    }
+
+    /** @param cause null if the element was put, but its session has ended */
+    private Throwable explained(@Nullable Throwable cause) {
+        String words = "this process could not register as a writer of " + site.place + ": ";
+        if (cause == null) {
+            return new WhatnotException(
+                    ErrorCode.SESSION_EXPIRED, Outcome.NOT_APPLIED, words + "its session has ended");
+        }
+        if (!(cause instanceof WhatnotException why) || site.all.hasLeft()) {
+            return cause;
+        }
+        WhatnotException told =
+                new WhatnotException(why.code(), Outcome.NOT_APPLIED, words + why.explanation(), why.detail());
+        told.initCause(why);
+        return told;
     }
 
     /** The watch reports that a writer's element was deleted. */
