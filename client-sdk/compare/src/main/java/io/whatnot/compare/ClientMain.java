@@ -2,6 +2,7 @@ package io.whatnot.compare;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.whatnot.compare.clients.Clients;
 import io.whatnot.compare.clients.Connections;
 import io.whatnot.compare.clients.EtcdClients;
@@ -11,9 +12,11 @@ import io.whatnot.compare.clients.RedissonClients;
 import io.whatnot.compare.clients.WhatnotClients;
 import io.whatnot.compare.clients.ZooKeeperClients;
 import io.whatnot.compare.load.CacheLoads;
+import io.whatnot.compare.load.CacheableLoad;
 import io.whatnot.compare.load.ElementLoads;
 import io.whatnot.compare.load.Load;
 import io.whatnot.compare.load.LockLoads;
+import io.whatnot.spring.CoherentCacheManager;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -23,6 +26,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.springframework.cache.CacheManager;
 
 /** The JVM with the clients of one system. It reads {@link Request}s as lines, and answers each with a number or with the failure. */
 public final class ClientMain {
@@ -104,8 +108,23 @@ public final class ClientMain {
                 contender == Contender.CAFFEINE
                         ? CacheLoads.caffeineHits()
                         : CacheLoads.coherentHits(whatnot(1), folder);
+            case ONE_CACHE -> CacheLoads.hitsInCaches(whatnot(1), folder, 1);
+            case MANY_CACHES -> CacheLoads.hitsInCaches(whatnot(1), folder, 100);
+            case CACHEABLE -> CacheableLoad.of(springCaches(), connections);
             case UPDATE -> CacheLoads.updates(whatnot(CacheLoads.READERS + 1), folder);
             case LOCK_TIME -> LockLoads.latency(whatnot(1)::blockingMutex, folder);
+        };
+    }
+
+    private CacheManager springCaches() {
+        return switch (contender) {
+            case WHATNOT -> new CoherentCacheManager(whatnot(1).namespace(0));
+            case REDIS -> RedisClients.springCaches(addresses, connections);
+            case REDISSON -> CacheableLoad.over(new RedissonClients(addresses, 1, connections).localCache());
+            case CAFFEINE ->
+                CacheableLoad.over(
+                        Caffeine.newBuilder().maximumSize(10_000).build().asMap());
+            default -> throw new IllegalStateException(contender.title + " has no cache.");
         };
     }
 

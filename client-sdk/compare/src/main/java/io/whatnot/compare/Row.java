@@ -32,6 +32,9 @@ enum Row {
     EVENT("µs until a watcher on a follower has an event, p50 (lower is better)", 1, WHATNOT, ETCD, ZOOKEEPER),
     DELIVERIES("deliveries to 1,000 watchers per second", 16, WHATNOT, ETCD, ZOOKEEPER),
     CACHE_HITS("hits per second in a cache with a million entries", 1, WHATNOT, CAFFEINE),
+    ONE_CACHE("hits per second in a cache with 100,000 entries", 1, WHATNOT),
+    MANY_CACHES("the same in 100 caches with 1,000 entries each", 1, WHATNOT),
+    CACHEABLE("hits of a `@Cacheable` method per second, with 1,000 entries", 1, WHATNOT, REDIS, REDISSON, CAFFEINE),
     UPDATE("µs for an `update` with 10 readers, p50 (lower is better)", 1, WHATNOT),
     LOCK_TIME("µs for a plain lock and release, p50 (lower is better)", 1, WHATNOT);
 
@@ -58,7 +61,7 @@ enum Row {
                 switch (this) {
                     case OWN_PATHS_CACHED -> 40;
                     case UPDATE -> 15;
-                    case HAND_OVERS -> 6;
+                    case HAND_OVERS, CACHEABLE -> 6;
                     default -> 0;
                 });
     }

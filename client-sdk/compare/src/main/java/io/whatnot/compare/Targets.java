@@ -58,8 +58,10 @@ final class Targets {
                     "Caffeine with expiry",
                     ours(Row.CACHE_HITS),
                     new Cell(Row.CACHE_HITS, Contender.CAFFEINE),
-                    0.5,
+                    0.7,
                     0.9),
+            new Target(
+                    "a hit with 100 caches", "the same with one", ours(Row.MANY_CACHES), ours(Row.ONE_CACHE), 0.5, 0.9),
             new Target(
                     "the time of `update` with 10 readers",
                     "a plain lock and release",

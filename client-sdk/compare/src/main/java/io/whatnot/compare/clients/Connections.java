@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 public final class Connections {
     private final Queue<AutoCloseable> open = new ConcurrentLinkedQueue<>();
 
-    <T extends AutoCloseable> T add(T connection) {
+    public <T extends AutoCloseable> T add(T connection) {
         open.add(connection);
         return connection;
     }

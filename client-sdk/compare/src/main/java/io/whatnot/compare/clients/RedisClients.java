@@ -13,6 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.springframework.cache.CacheManager;
+import org.springframework.data.redis.cache.RedisCacheManager;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
  * Redis through Lettuce. A lock is {@code SET NX PX} with a random token, and its release is a script that compares the token.
@@ -85,5 +89,15 @@ public final class RedisClients implements Clients {
     @Override
     public CompletableFuture<Integer> read(int client, String path) {
         return clients.get(client).get(path).toCompletableFuture().thenApply(String::length);
+    }
+
+    /** Spring's caches on Redis, with their defaults. */
+    public static CacheManager springCaches(List<String> addresses, Connections connections) {
+        LettuceConnectionFactory factory = new LettuceConnectionFactory(
+                LettuceConnectionFactory.createRedisConfiguration("redis://" + addresses.get(0)),
+                LettuceClientConfiguration.builder().clientResources(RESOURCES).build());
+        factory.start();
+        connections.add(factory::destroy);
+        return RedisCacheManager.create(factory);
     }
 }

@@ -3,9 +3,11 @@ package io.whatnot.compare.clients;
 import io.netty.resolver.DefaultAddressResolverGroup;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ConcurrentMap;
 import org.redisson.Redisson;
 import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
+import org.redisson.api.options.LocalCachedMapOptions;
 import org.redisson.config.Config;
 
 /** Redis through Redisson, with its defaults. A lock is an {@link RLock}, which the client renews while it is held. */
@@ -31,5 +33,10 @@ public final class RedissonClients implements Clients {
             body.run();
             return lock.unlockAsync(worker);
         });
+    }
+
+    /** A map with a copy in this process, which other processes invalidate without waiting. */
+    public ConcurrentMap<Object, Object> localCache() {
+        return clients.get(0).getLocalCachedMap(LocalCachedMapOptions.name("local-cache"));
     }
 }

@@ -19,18 +19,18 @@ public final class CacheLoads {
     private static final long KEY = 42;
 
     /** The value of all entries, so that checking it reads no further memory. */
-    private static final String VALUE = "value";
+    static final String VALUE = "value";
 
     private static final Duration FILL_TIME_MAX = Duration.ofMinutes(1);
 
     @FunctionalInterface
-    private interface Reader {
+    interface Reader {
         String get(Long key) throws Exception;
     }
 
     private final AtomicLong loads = new AtomicLong();
 
-    private CacheLoads() {}
+    CacheLoads() {}
 
     public static Load caffeineHits() throws Exception {
         CacheLoads counter = new CacheLoads();
@@ -38,7 +38,7 @@ public final class CacheLoads {
                 .maximumSize(ENTRIES)
                 .expireAfterWrite(Duration.ofHours(1))
                 .build(key -> counter.loaded(VALUE));
-        return counter.hits(cache::get);
+        return counter.hits(ENTRIES, cache::get);
     }
 
     public static Load coherentHits(WhatnotClients clients, String folder) throws Exception {
@@ -47,7 +47,20 @@ public final class CacheLoads {
                 .maximumSize(ENTRIES)
                 .readWait(FILL_TIME_MAX)
                 .build(key -> counter.loaded(VALUE));
-        return counter.hits(cache::get);
+        return counter.hits(ENTRIES, cache::get);
+    }
+
+    /** The caches share 100,000 entries. */
+    public static Load hitsInCaches(WhatnotClients clients, String folder, int count) throws Exception {
+        CacheLoads counter = new CacheLoads();
+        List<CoherentCache<Long, String>> caches = new ArrayList<>();
+        for (int cache = 0; cache < count; cache++) {
+            caches.add(CoherentCache.in(clients.namespace(0), folder + "/" + cache)
+                    .maximumSize(ENTRIES / count)
+                    .readWait(FILL_TIME_MAX)
+                    .build(key -> counter.loaded(VALUE)));
+        }
+        return counter.hits(100_000, key -> caches.get((int) (key % count)).get(key));
     }
 
     /** The time of an update, when each of the other clients has the entry. No reader may see the old value afterwards. */
@@ -76,21 +89,20 @@ public final class CacheLoads {
                 }));
     }
 
-    private <V> V loaded(V value) {
+    <V> V loaded(V value) {
         loads.incrementAndGet();
         return value;
     }
 
     /** One thread reads random keys. */
-    @SuppressWarnings("ReferenceEquality")
-    private Load hits(Reader cache) throws Exception {
+    Load hits(int entries, Reader cache) throws Exception {
         repeatUntilAllHit(() -> {
-            for (long key = 0; key < ENTRIES; key++) {
+            for (long key = 0; key < entries; key++) {
                 cache.get(key);
             }
         });
         Load reads = Rate.ofThreads(1, worker -> {
-            if (cache.get((long) ThreadLocalRandom.current().nextInt(ENTRIES)) != VALUE) {
+            if (!VALUE.equals(cache.get((long) ThreadLocalRandom.current().nextInt(entries)))) {
                 throw new IllegalStateException("The cache has returned a wrong value.");
             }
             return Mutex.DONE;
