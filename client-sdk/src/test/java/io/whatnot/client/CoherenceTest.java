@@ -147,4 +147,12 @@ final class CoherenceTest extends CachingClients {
         old.clock.passMillis(11_000);
         assertThat(cache.cover(KEY).done()).isCompletedWithValue(true);
     }
+
+    @Test
+    void aReaderThatHasMissedEventsOfTheWritersDropsItsEntries() {
+        Entry<String> entry = load(KEY);
+        node.watch().ended(ErrorCode.COMPACTED);
+        cluster.clock.passMillis(1_000);
+        assertThat(entry.isOutdated()).isTrue();
+    }
 }

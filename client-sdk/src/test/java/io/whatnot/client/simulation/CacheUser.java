@@ -90,6 +90,21 @@ final class CacheUser {
     /** Gets some of the keys. */
     void read(SplittableRandom dice) {
         after(0, () -> KEYS.stream().filter(key -> dice.nextInt(3) != 0).forEach(key -> get(key, dice)));
+        after(0, () -> loadInTransaction(KEYS.get(dice.nextInt(KEYS.size())), dice));
+    }
+
+    /** Its snapshot is older than its miss. */
+    private void loadInTransaction(KeyHash key, SplittableRandom dice) {
+        long beganNanos = process.nanoTime();
+        Loaded value = database.load(key);
+        after(duration(dice), () -> {
+            Entry<Loaded> fresh = coherence.beginLoad(key);
+            if (fresh != null && coherence.isUnwrittenSince(key, beganNanos)) {
+                world.tally.count(Seen.SNAPSHOTS_STORED);
+                entries.put(key, fresh.fill(value));
+                serve(key);
+            }
+        });
     }
 
     private void get(KeyHash key, SplittableRandom dice) {

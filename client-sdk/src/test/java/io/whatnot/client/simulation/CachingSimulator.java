@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The caching world of a seed (C1 to C4). Each round has a storm of faults, a time in which their effects pass, and a quiet time.
+ * The caching world of a seed (C1 to C5). Each round has a storm of faults, a time in which their effects pass, and a quiet time.
  * Clients work throughout. Safety is checked always, and progress in the quiet times.
  */
 final class CachingSimulator {

@@ -4,9 +4,9 @@ import io.whatnot.client.internal.coherence.KeyHash;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The database behind the coherent caches. Checks C4: no cache serves what a write that has returned has outdated. */
+/** The database behind the coherent caches. No cache serves what a write has outdated that has returned (C4), or has failed long enough ago (C5). */
 final class StalenessChecker {
-    private static final String FRESH = "C4 a cache serves no stale value";
+    private static final String FRESH = "C4, C5 a cache serves no stale value";
 
     /**
      * The result of a load. All times here are numbers of events.
@@ -38,7 +38,7 @@ final class StalenessChecker {
         rows.put(key, now);
     }
 
-    /** An update or an invalidation has returned. */
+    /** An update or an invalidation has returned, or must have taken effect otherwise. */
     void returned(KeyHash key, long called, long changed) {
         oldest.merge(
                 key,

@@ -50,6 +50,7 @@ final class Tally {
         DROPPED_STRIPES,
         CACHE_WRITES,
         UPDATES_PAST_THEIR_LEASE,
+        SNAPSHOTS_STORED,
         OWED_WRITES,
         VANISHED_WRITERS;
 

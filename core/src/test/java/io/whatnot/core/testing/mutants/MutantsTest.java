@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class MutantsTest {
     private static final Set<String> INVARIANTS = Set.of(
             "I1", "I2", "I3", "I4", "I5", "I6", "I7", "I8", "I9", "I10", "I11", "I12", "I13", "I14", "I15", "I16",
-            "I17", "I18", "I23", "I24", "I25", "I26", "I27", "I28", "I29", "C1", "C2", "C3", "C4");
+            "I17", "I18", "I23", "I24", "I25", "I26", "I27", "I28", "I29", "C1", "C2", "C3", "C4", "C5");
 
     private final Path root = Objects.requireNonNull(
             Path.of("").toAbsolutePath().getParent(), "the tests run in a folder of the checkout");

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Judges the workloads of cached leases, W15 to W18, and counts what they did. C2 and C4 are checked in the clients. A run in
+ * Judges the workloads of cached leases, W15 to W19, and counts what they did. C2, C4 and C5 are checked in the clients. A run in
  * which the other workloads got on, but these did not reach what they are for, fails.
  */
 final class CachingJudgement {
@@ -36,6 +36,7 @@ final class CachingJudgement {
     private long reads;
     private long loads;
     private long updates;
+    private long vanished;
 
     CachingJudgement(Losses losses, BiConsumer<String, String> violated) {
         this.violated = violated;
@@ -123,6 +124,8 @@ final class CachingJudgement {
     private void noted(Line line) {
         if (line.word(0).equals("seen")) {
             uses.seen(line);
+        } else if (line.word(0).equals("vanished")) {
+            vanished++;
         } else {
             reads += line.number(1);
             loads += line.number(2);
@@ -158,6 +161,7 @@ final class CachingJudgement {
                 "C1: " + granted + " uses and leases beside them, " + hits + " hits, " + locks + " cached locks",
                 "C2: " + recalls + " idle leases recalled",
                 "C3: " + deadlocks.summary() + ", " + deadlocksThroughHits + " deadlocks through hits",
-                "C4: " + reads + " reads of coherent caches, " + (reads - loads) + " hits, " + updates + " updates");
+                "C4: " + reads + " reads of coherent caches, " + (reads - loads) + " hits, " + updates + " updates",
+                "C5: " + vanished + " writers ended before their invalidation");
     }
 }

@@ -71,6 +71,9 @@ final class ClientProcess {
             begin(new WaitLoad(client, Client.namespace(other), client.name() + "-w1"), 100);
             beginCaching(Client.namespace(cacher), Client.namespace(keeper), Client.namespace(writer));
             begin(new CoherenceLoad(client, Client.namespace(keeper), rows));
+            VanishingWriterLoad vanishing = new VanishingWriterLoad(client, Client.namespace(keeper), rows);
+            begin(vanishing::read, 200);
+            begin(vanishing::write, 10_000);
             RateLoad rates = new RateLoad(client);
             begin(rates, 1);
             begin(unused -> objects.openMissing(), 500);
@@ -172,7 +175,7 @@ final class ClientProcess {
                     try {
                         while (!client.isStopped()) {
                             load.step(chance);
-                            LockSupport.parkNanos(chance.nextLong(pauseNanos));
+                            pause(chance.nextLong(pauseNanos));
                         }
                     } catch (Exception | AssertionError e) {
                         client.history()
@@ -185,6 +188,14 @@ final class ClientProcess {
         thread.setDaemon(true);
         threads.add(thread);
         thread.start();
+    }
+
+    /** Ends early if the client is stopped. */
+    private void pause(long nanos) {
+        long step = TimeUnit.MILLISECONDS.toNanos(500);
+        for (long left = nanos; left > 0 && !client.isStopped(); left -= step) {
+            LockSupport.parkNanos(Math.min(left, step));
+        }
     }
 
     /** What a client prints when it has finished a check. */

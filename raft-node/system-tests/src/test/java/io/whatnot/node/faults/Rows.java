@@ -16,6 +16,9 @@ import java.nio.file.StandardOpenOption;
 final class Rows {
     static final int COUNT = 32;
 
+    /** One more row, whose writers never invalidate it. */
+    static final int ABANDONED = COUNT;
+
     private static final VarHandle LONGS = MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
     private static final int ROW_BYTES = 2 * Long.BYTES;
 
@@ -24,7 +27,7 @@ final class Rows {
     Rows(Path file) throws IOException {
         try (FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            memory = channel.map(FileChannel.MapMode.READ_WRITE, 0, (long) COUNT * ROW_BYTES);
+            memory = channel.map(FileChannel.MapMode.READ_WRITE, 0, (COUNT + 1L) * ROW_BYTES);
         }
     }
 

@@ -33,7 +33,7 @@
  *
  * <p><b>Cached leases</b> have workloads of their own, on paths that are quiet enough for hits: uses and locks beside
  * ordinary leases and changes (C1), idle leases that another session needs (C2), nested uses that deadlock (C3), and
- * coherent caches over a file that all clients map (C4). Their operations are counted apart. A run with 20,000 other
+ * coherent caches over a file that all clients map (C4), also with writers that end too early (C5). Their operations are counted apart. A run with 20,000 other
  * operations fails if it lacks hits, recalls, deadlocks or updates.
  *
  * <p><b>Elastic members.</b> With {@code record}, the script plays a platform that has a record and proves deaths,
