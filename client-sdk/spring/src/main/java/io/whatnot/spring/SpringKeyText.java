@@ -40,8 +40,8 @@ final class SpringKeyText implements Function<Object, String> {
         } catch (IllegalArgumentException e) {
             if (key != null && !hasWarned.getAndSet(true)) {
                 LOG.warn(
-                        "the cache \"{}\" stays correct, but an eviction drops all keys that differ only in a {}, because"
-                                + " processes can't compare these. To avoid that, let the annotations name a key of strings,"
+                        "the cache \"{}\" stays correct, but its evictions drop more keys than they name, because"
+                                + " processes can't compare a {}. To avoid that, let the annotations name a key of strings,"
                                 + " numbers, enums or records, such as key = \"#order.id\". Versions with different keys don't"
                                 + " evict each other's entries, so give the cache a new name when you change its keys",
                         cache,
