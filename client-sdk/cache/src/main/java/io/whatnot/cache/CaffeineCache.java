@@ -89,11 +89,11 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
     private Lookup<V> lookup(K key, boolean mayWait) {
         Entry<V> hit = hit(key);
         if (hit != null) {
-            return new Hit<>(hit.value());
+            return new Hit<>(hit);
         }
         KeyHash hash = hash(key);
         hit = hitUnderLease(key, hash, mayWait);
-        return hit != null ? new Hit<>(hit.value()) : new Miss(key, hash, beginLoad(hash));
+        return hit != null ? new Hit<>(hit) : new Miss(key, hash, beginLoad(hash));
     }
 
     private @Nullable Entry<V> hit(K key) {
@@ -298,7 +298,17 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
         }
     }
 
-    private record Hit<V extends @Nullable Object>(V value) implements Lookup<V> {
+    private record Hit<V extends @Nullable Object>(Entry<V> entry) implements Lookup<V> {
+        @Override
+        public V value() {
+            return entry.value();
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return entry.isCurrent();
+        }
+
         @Override
         public boolean isHit() {
             return true;

@@ -210,6 +210,11 @@ public interface CoherentCache<K, V extends @Nullable Object> {
          */
         void store(V value);
 
+        /** Whether this is a hit whose value the cache would still serve. Ask that if you use the value much later. */
+        default boolean isCurrent() {
+            return false;
+        }
+
         /** Whether this is a miss whose value the cache would serve if it were stored now. */
         boolean canStore();
 

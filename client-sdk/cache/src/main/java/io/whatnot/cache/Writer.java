@@ -82,7 +82,7 @@ final class Writer {
                         Outcome.UNKNOWN,
                         "an update of " + cache
                                 + " has run, but lost its lease, so other processes may serve the old value until"
-                                + " the key is invalidated. This process keeps trying; to wait for it, call invalidate. Its first attempt failed: "
+                                + " the key is invalidated. This process keeps trying while its client is open; to wait for it, call invalidate. Its first attempt failed: "
                                 + why.explanation());
                 failure.initCause(why);
                 throw failure;

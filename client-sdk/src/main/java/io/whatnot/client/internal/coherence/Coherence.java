@@ -46,6 +46,7 @@ public final class Coherence {
     private final Place place;
     private final LongSupplier clockNanos;
     private final long originNanos;
+    private final WritersWatch writers;
     private final Renewals renewals;
     private final Writing writing;
     private final Listener listener;
@@ -61,6 +62,7 @@ public final class Coherence {
         Site site = Sites.at(place);
         this.clockNanos = clockNanos;
         this.originNanos = clockNanos.getAsLong();
+        this.writers = site.writers;
         this.renewals = new Renewals(site, place);
         this.writing = new Writing(site, place, this::forget);
         this.listener = listener;
@@ -104,7 +106,9 @@ public final class Coherence {
     public <V extends @Nullable Object> @Nullable Entry<V> beginLoad(KeyHash key) {
         Stripe stripe = lines.get(key.stripe()).stripe;
         Stripe.Term term = stripe.term();
-        return term.stamp().isValid() ? new Entry<>(stripe, key.bits(), term.number()) : null;
+        return term.stamp().isValid() && !writers.isInterrupted()
+                ? new Entry<>(stripe, key.bits(), term.number())
+                : null;
     }
 
     // ---- writing

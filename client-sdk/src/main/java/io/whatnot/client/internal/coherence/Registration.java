@@ -14,6 +14,7 @@ import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Value;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class Registration {
     private static final Backoff BACKOFF = new Backoff(100, 10_000);
 
-    /** @param path new for each attempt, so that a late request of an earlier session can't take it over */
-    private record Element(String path, long session, long epoch) {}
+    /** @param endedBefore how many sessions had ended, because a new cluster repeats their ids */
+    private record Element(String path, long session, long epoch, long endedBefore) {}
 
     private final Site site;
     private final ClientContext context;
@@ -34,6 +35,10 @@ final class Registration {
     /** The latest that the cluster has confirmed, unless it is known to be gone. */
     private @Nullable Element element;
 
+    /** New in each session, so that a late request of an earlier one can't take the element over. */
+    private String path = "";
+
+    private long endedBeforePath = -1;
     private @Nullable CompletableFuture<Void> attempt;
     private int failures;
 
@@ -45,7 +50,9 @@ final class Registration {
 
     /** Whether the element exists, and the client can prove that its session does. */
     boolean holds() {
-        return element != null && site.all.sessions.isProven(element.session, element.epoch);
+        return element != null
+                && element.endedBefore == site.all.sessions.endedCount()
+                && site.all.sessions.isProven(element.session, element.epoch);
     }
 
     /** The failure of a change that should not begin, because the client is cut off; otherwise null. */
@@ -79,12 +86,15 @@ final class Registration {
         attempt = next;
         retry.stop();
         site.writers.start(); // tells of the element's end
-        String path = site.place.writer(context.random().nextLong());
+        if (endedBeforePath != site.all.sessions.endedCount()) {
+            endedBeforePath = site.all.sessions.endedCount();
+            path = site.place.writer(context.random().nextLong());
+        }
+        String own = path;
         Element earlier = element;
         context.lock()
-                .later(() -> CompletableFuture.completedFuture(path) // so that an exception also ends the attempt
-                        .thenCompose(same -> replacing(earlier, path).commitAsync())
-                        .thenApply(Registration::elementIn)
+                .later(() -> CompletableFuture.completedFuture(own) // so that an exception also ends the attempt
+                        .thenCompose(same -> replacing(earlier, own).commitAsync())
                         .whenComplete((put, failure) -> context.lock().run(() -> answered(next, put, failure))));
         return next;
     }
@@ -93,25 +103,25 @@ final class Registration {
     private TransactionRequest replacing(@Nullable Element earlier, String path) {
         Op put = Op.put(path, Value.NONE, Put.with().ephemeral());
         TransactionRequest request = site.place.namespace().transact();
-        return earlier == null
+        return earlier == null || earlier.path.equals(path)
                 ? request.then(put, Op.get(path))
                 : request.when(Compare.exists(earlier.path))
                         .then(Op.delete(earlier.path), put, Op.get(path))
                         .otherwise(put, Op.get(path));
     }
 
-    private static Element elementIn(Result.Transacted done) {
+    private Element elementIn(Result.Transacted done) {
         ElementView put = done.result(done.results().size() - 1, Result.Found.class)
                 .element()
                 .orElseThrow();
         return new Element(
-                put.path().toString(), put.ephemeralSession(), done.revision().epoch());
+                put.path().toString(), put.ephemeralSession(), done.revision().epoch(), site.all.sessions.endedCount());
     }
 
-    private void answered(CompletableFuture<Void> told, @Nullable Element put, @Nullable Throwable failure) {
+    private void answered(CompletableFuture<Void> told, Result.@Nullable Transacted put, @Nullable Throwable failure) {
         attempt = null;
         if (put != null) {
-            element = put;
+            element = elementIn(put);
         }
         if (holds()) {
             failures = 0;
@@ -149,10 +159,13 @@ final class Registration {
         }
     }
 
-    /** The watch has missed events, perhaps the deletion of this element. */
-    void inDoubt() {
-        if (element != null) {
-            element = new Element(element.path, 0, 0);
+    /** The watch has missed events, and has found these writers. That list can be older than the element. */
+    void listed(List<ElementView> writers) {
+        Element known = element;
+        if (known != null) {
+            if (writers.stream().noneMatch(writer -> writer.path().toString().equals(known.path))) {
+                element = new Element(known.path, 0, 0, 0); // so the next attempt still deletes it
+            }
             ensure();
         }
     }

@@ -34,6 +34,7 @@ final class WritersWatch {
     private boolean isStarted;
     private @Nullable WatchSubscription watch;
     private int failures;
+    private volatile boolean isInterrupted;
 
     WritersWatch(Site site) {
         this.site = site;
@@ -64,6 +65,14 @@ final class WritersWatch {
                 .start(new Listener());
     }
 
+    /**
+     * Whether the watch has ended, so that nothing may be stored. A reader without the right to watch goes on, because it would never
+     * store anything. Needs no lock.
+     */
+    boolean isInterrupted() {
+        return isInterrupted;
+    }
+
     private void tellAnswered() {
         context.lock().later(() -> answered.complete(null));
     }
@@ -84,8 +93,9 @@ final class WritersWatch {
             context.lock().run(() -> {
                 failures = 0;
                 site.dropAll();
+                isInterrupted = false;
                 if (answered.isDone()) {
-                    site.registration.inDoubt();
+                    site.registration.listed(elements);
                 }
                 tellAnswered();
             });
@@ -104,6 +114,10 @@ final class WritersWatch {
         @Override
         public void ended(WhatnotException why) {
             context.lock().run(() -> {
+                isInterrupted = why.code() != ErrorCode.PERMISSION_DENIED;
+                if (isInterrupted) {
+                    site.dropAll();
+                }
                 if (watch != null) {
                     context.lock().later(watch::close); // withdraws its report from health()
                     watch = null;

@@ -69,6 +69,7 @@ public final class SessionKeeper {
     private long sequenceBase;
 
     private Consumer<Secret> onOpening = secret -> {};
+    private long endedCount;
     private boolean closed;
 
     public SessionKeeper(
@@ -125,7 +126,8 @@ public final class SessionKeeper {
         }
         ClientSession session = session();
         if (heartbeats == null) {
-            return "there is no session yet: " + sender.lastHeard();
+            return (endedCount == 0 ? "there is no session yet: " : "there is no new session yet: ")
+                    + sender.lastHeard();
         }
         String unconfirmed = unconfirmed(session, heartbeats);
         if (unconfirmed != null) {
@@ -136,6 +138,11 @@ public final class SessionKeeper {
                 ? null
                 : "the cluster has lost its memory, and grants no new locks for another "
                         + ReadableDuration.ofMillis(recoveryMillis);
+    }
+
+    /** How many sessions have ended for this client. */
+    public long endedCount() {
+        return endedCount;
     }
 
     /** Whether this is the open session, in this epoch, and the client can prove that it has not ended. */
@@ -446,6 +453,7 @@ public final class SessionKeeper {
         boolean hasOpened = session.state() != State.OPENING;
         Reclaiming unfinished = reclaiming;
         session.become(next);
+        endedCount++;
         highestSequence = Math.max(highestSequence, session.lastSequence());
         if (heartbeats != null) {
             heartbeats.stop();
