@@ -1,5 +1,6 @@
 package io.whatnot.spring;
 
+import io.whatnot.cache.CoherentCache.Lookup;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +38,10 @@ final class CacheCall {
     private final List<Early> repeats = new ArrayList<>();
     private final List<CompletableFuture<Runnable>> running = new ArrayList<>();
     private boolean isOver;
+    private volatile boolean hasRun;
     private volatile boolean hasCommitted;
+    private volatile boolean hasFailed;
+    private volatile @Nullable Lookup<?> hit;
     private volatile boolean isInReactiveTransaction;
 
     /** @param refusal tells that the method should not run; null if it changes nothing */
@@ -69,6 +73,7 @@ final class CacheCall {
     /** Runs the method. */
     @Nullable
     Object run(Joinpoint method) throws Throwable {
+        hasRun = true;
         List<CacheCall> outer = running();
         RUNNING.set(Stream.concat(outer.stream(), Stream.of(this)).toList());
         try {
@@ -80,6 +85,11 @@ final class CacheCall {
                 RUNNING.set(outer);
             }
         }
+    }
+
+    /** Whether the method was called. */
+    boolean hasRun() {
+        return hasRun;
     }
 
     /** A transaction inside the method has committed, or may have. */
@@ -101,9 +111,28 @@ final class CacheCall {
         }
     }
 
-    /** Whether it changes the data of a coherent cache. */
-    synchronized boolean hasCaches() {
-        return !caches.isEmpty();
+    /** The coherent caches whose data it changes. */
+    synchronized List<NamedCache> caches() {
+        return List.copyOf(caches.keySet());
+    }
+
+    void hit(Lookup<?> lookup) {
+        hit = lookup;
+    }
+
+    /** Whether its result came from a coherent cache, which has dropped it since. */
+    boolean isOutdated() {
+        Lookup<?> lookup = hit;
+        return lookup != null && !lookup.isCurrent();
+    }
+
+    /** While it is true, the call takes all evictions, because its transaction needs them only if it commits. */
+    void hasFailed(boolean failed) {
+        hasFailed = failed;
+    }
+
+    boolean hasFailed() {
+        return hasFailed;
     }
 
     boolean changesData() {
@@ -171,7 +200,7 @@ final class CacheCall {
         if (refusal != null) {
             caches.keySet().forEach(cache -> evictions.expect(cache, refusal)); // for a transaction inside the method
         }
-        quietly.send(""); // it has no keys
+        quietly.drop();
         return Evictions.all(steps);
     }
 
@@ -183,13 +212,13 @@ final class CacheCall {
     /**
      * After the method, also if it has failed.
      *
-     * @param transaction those of the reactive transaction around the call; null if there is none
+     * @param transaction gets the evictions; null to send them
      */
     synchronized CompletableFuture<Runnable> end(@Nullable Evictions transaction) {
         repeats.forEach(early -> evictions.add(early.cache, early.key, Report.ofEviction(handler, early.key)));
         List<CompletableFuture<Runnable>> steps = takeRunning();
         if (transaction == null) {
-            steps.add(evictions.send("the method has run"));
+            steps.add(evictions.send(hasCommitted ? "the method has committed its change" : "the method has run"));
         } else {
             evictions.moveTo(transaction);
         }

@@ -1,6 +1,5 @@
 package io.whatnot.spring;
 
-import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
@@ -32,52 +31,65 @@ final class CacheCalls implements MethodInterceptor {
         if (refusal == null && !isReactive) {
             return spring.invoke(invocation);
         }
-        boolean isFuture = CompletableFuture.class.equals(method.getReturnType());
+        Class<?> type = method.getReturnType();
+        boolean isFuture = type != Object.class && type.isAssignableFrom(CompletableFuture.class);
         CacheCall call = new CacheCall(spring::getErrorHandler, refusal, isReactive || isFuture);
-        Proceeding proceeding = new Proceeding(invocation, operations, call, isReactive);
-        Object result;
+        AnnotatedCall annotated = new AnnotatedCall(spring, invocation, operations, call);
+        Object result = start(annotated, isReactive);
+        if (isReactive && result != null) {
+            return ReactiveCalls.around(annotated, result);
+        }
+        if (isFuture && result instanceof CompletableFuture<?> future) {
+            return future.handle((value, failure) -> failure == null ? end(call, null) : endAfterFailure(annotated))
+                    .thenCompose(ended -> ended.thenAccept(Runnable::run))
+                    .thenCompose(ended -> future);
+        }
+        Patience.await(end(call, null));
+        return result;
+    }
+
+    /** @param isReactive whether the call begins only with a subscription */
+    private static @Nullable Object start(AnnotatedCall annotated, boolean isReactive) throws Throwable {
+        CacheCall call = annotated.call();
         try {
-            result = resolvingFor(call, proceeding);
+            return annotated.throughSpring(() -> {
+                if (!isReactive) {
+                    Patience.await(call.begin());
+                }
+                return call.run(annotated.invocation());
+            });
         } catch (Throwable failure) {
             try {
-                endNow(call);
+                Patience.await(endAfterException(annotated));
             } catch (RuntimeException later) {
                 failure.addSuppressed(later);
             }
             throw failure;
         }
-        if (isReactive && ReactiveCalls.isPublisher(result)) {
-            return ReactiveCalls.around(call, result, proceeding.hasRun ? null : invocation);
-        }
-        if (isFuture && result instanceof CompletableFuture<?> future) {
-            return future.handle((value, failure) -> failure)
-                    .thenCompose(failure -> end(call).thenAccept(failure == null ? Runnable::run : ignored -> {}))
-                    .thenCompose(ended -> future);
-        }
-        endNow(call);
-        return result;
     }
 
-    private @Nullable Object resolvingFor(CacheCall call, Proceeding proceeding) throws Throwable {
-        CacheCall.resolveFor(call);
-        try {
-            Object result = spring.invoke(proceeding);
-            if (proceeding.withheld != null) {
-                throw proceeding.withheld;
-            }
-            return result;
-        } finally {
-            CacheCall.resolveFor(null);
+    /** The method may have committed a change, or the transaction around it may yet commit one. */
+    private static CompletableFuture<Runnable> endAfterException(AnnotatedCall annotated) {
+        CacheCall call = annotated.call();
+        CacheScope scope = call.caches().isEmpty() ? null : call.caches().get(0).scope();
+        if (call.hasCommitted()) {
+            annotated.evictAfterFailure(true);
+        } else if (call.hasRun() && scope instanceof CacheTransaction transaction) {
+            annotated.evictAfterFailure(true);
+            return end(call, transaction.ifCommitted);
         }
+        return end(call, null);
     }
 
-    private static CompletableFuture<Runnable> end(CacheCall call) {
+    /** Nobody can tell what a future has committed on other threads. Its caller gets only its own failure. */
+    private static CompletableFuture<Runnable> endAfterFailure(AnnotatedCall annotated) {
+        annotated.evictAfterFailure(annotated.call().hasCommitted());
+        return end(annotated.call(), null).thenApply(untold -> () -> {});
+    }
+
+    private static CompletableFuture<Runnable> end(CacheCall call, @Nullable Evictions transaction) {
         call.close();
-        return call.end(null);
-    }
-
-    private static void endNow(CacheCall call) {
-        Patience.await(end(call));
+        return call.end(transaction);
     }
 
     private Collection<CacheOperation> operationsOf(MethodInvocation invocation) {
@@ -100,76 +112,5 @@ final class CacheCalls implements MethodInterceptor {
             }
         }
         return null;
-    }
-
-    /** Spring proceeds when it has resolved the caches, and has made the evictions before the method. */
-    private static final class Proceeding implements MethodInvocation {
-        private final MethodInvocation invocation;
-        private final CacheCall call;
-        private final boolean beginsAtSubscription;
-        private final Collection<CacheOperation> operations;
-        volatile boolean hasRun;
-
-        /** The failure of the method, which Spring was not told. */
-        volatile @Nullable Throwable withheld;
-
-        Proceeding(
-                MethodInvocation invocation,
-                Collection<CacheOperation> operations,
-                CacheCall call,
-                boolean beginsAtSubscription) {
-            this.invocation = invocation;
-            this.operations = operations;
-            this.call = call;
-            this.beginsAtSubscription = beginsAtSubscription;
-        }
-
-        @Override
-        public @Nullable Object proceed() throws Throwable {
-            CacheCall.resolveFor(null);
-            if (!beginsAtSubscription) {
-                Patience.await(call.begin());
-            }
-            hasRun = true;
-            try {
-                return call.run(invocation);
-            } catch (Throwable failure) {
-                if (!call.hasCommitted() || !call.hasCaches()) {
-                    throw failure;
-                }
-                // Spring evicts nothing after a failure, but the data has changed.
-                if (operations.stream().allMatch(Proceeding::evictsWithoutResult)) {
-                    withheld = failure;
-                    return null;
-                }
-                call.clearAtEnd();
-                throw failure;
-            }
-        }
-
-        private static boolean evictsWithoutResult(CacheOperation operation) {
-            return operation instanceof CacheEvictOperation
-                    && !(operation.getKey() + operation.getCondition()).contains("#result");
-        }
-
-        @Override
-        public Method getMethod() {
-            return invocation.getMethod();
-        }
-
-        @Override
-        public @Nullable Object[] getArguments() {
-            return invocation.getArguments();
-        }
-
-        @Override
-        public @Nullable Object getThis() {
-            return invocation.getThis();
-        }
-
-        @Override
-        public AccessibleObject getStaticPart() {
-            return invocation.getStaticPart();
-        }
     }
 }

@@ -93,6 +93,9 @@ final class CacheHandle implements Cache {
             return null;
         }
         if (lookup.isHit()) {
+            if (call != null) {
+                call.hit(lookup);
+            }
             return lookup.value();
         }
         return scope == null ? null : scope.loaded(cache, key);
@@ -240,12 +243,17 @@ final class CacheHandle implements Cache {
     // A null key stands for all keys.
 
     private void evict(@Nullable Object key, Report later) {
-        if (!evictAfterTransaction(key, later) && !(call != null && call.evictAtEnd(cache, key, later))) {
+        boolean isLeftToCall = call != null && call.hasFailed();
+        if ((isLeftToCall || !evictAfterTransaction(key, later))
+                && !(call != null && call.evictAtEnd(cache, key, later))) {
             evictNow(key);
         }
     }
 
     private void evictTwice(@Nullable Object key) {
+        if (call != null && call.hasFailed()) {
+            return; // the call has made this eviction already
+        }
         boolean isRepeated = evictAfterTransaction(key, Report.ofEviction(handler(), key));
         if (call == null || !call.evictFirst(cache, key, !isRepeated)) {
             evictNow(key);

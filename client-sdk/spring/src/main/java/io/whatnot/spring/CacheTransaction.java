@@ -17,6 +17,10 @@ final class CacheTransaction implements CacheScope {
     private final OptionalLong beganNanos;
     private final @Nullable CacheTransaction suspended;
     private final Evictions evictions = new Evictions();
+
+    /** Those of methods that have failed. Mostly the transaction is rolled back then. */
+    final Evictions ifCommitted = new Evictions();
+
     private final Map<NamedCache, Map<Object, Loaded>> loads = new HashMap<>();
     private volatile boolean isChecked;
     private boolean hasEnded;
@@ -33,7 +37,9 @@ final class CacheTransaction implements CacheScope {
 
     @Override
     public boolean evicts(NamedCache cache, Object key) {
-        return evictions.has(cache, key) || (suspended != null && suspended.evicts(cache, key));
+        return evictions.has(cache, key)
+                || ifCommitted.has(cache, key)
+                || (suspended != null && suspended.evicts(cache, key));
     }
 
     @Override
@@ -78,6 +84,7 @@ final class CacheTransaction implements CacheScope {
     /** Before the commit. Throws what the application's handler throws if the evictions would fail. */
     void check() {
         isChecked = true;
+        ifCommitted.moveTo(evictions);
         Patience.await(evictions.check());
     }
 
@@ -93,6 +100,7 @@ final class CacheTransaction implements CacheScope {
             }
             loads.clear();
         }
+        ifCommitted.drop();
         Patience.await(evictions.send("the transaction has " + (hasCommitted ? "committed" : "ended")));
     }
 

@@ -1,6 +1,7 @@
 package io.whatnot.spring;
 
 import io.whatnot.cache.CoherentCache;
+import io.whatnot.client.ClientClosedException;
 import io.whatnot.client.WhatnotException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -83,6 +84,11 @@ final class Evictions {
         }
     }
 
+    /** Forgets them. */
+    void drop() {
+        takeAll().forEach(batch -> batch.change.close());
+    }
+
     private synchronized List<Batch> takeAll() {
         List<Batch> all = List.copyOf(batches.values());
         batches.clear();
@@ -98,9 +104,12 @@ final class Evictions {
                     steps.add(outcome(
                             batch,
                             batch.cache.patience().admit(batch.cache, now.known()),
-                            (name, why) -> "the change should not be committed, because its evictions from the cache \""
-                                    + name + "\" would fail. Try again later, or let a CacheErrorHandler ignore this"
-                                    + " and accept old values in other processes meanwhile. The reason: " + why));
+                            (name, why) ->
+                                    "the change is refused before its commit, because its evictions from the cache \""
+                                            + name
+                                            + "\" would fail. Try again later, or let a CacheErrorHandler ignore this"
+                                            + " and accept old values in other processes meanwhile. The reason: "
+                                            + why));
                 }
             }
         }
@@ -151,7 +160,7 @@ final class Evictions {
             Throwable failure, String cache, BiFunction<String, String, String> words) {
         Throwable wrapped = failure.getCause();
         Throwable cause = failure instanceof CompletionException && wrapped != null ? wrapped : failure;
-        if (cause instanceof WhatnotException why) {
+        if (cause instanceof WhatnotException why && !(why instanceof ClientClosedException)) {
             WhatnotException told =
                     new WhatnotException(why.code(), why.outcome(), words.apply(cache, why.explanation()));
             told.initCause(why);

@@ -2,66 +2,78 @@ package io.whatnot.spring;
 
 import java.lang.reflect.Method;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.aopalliance.intercept.MethodInvocation;
-import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
-import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.core.KotlinDetector;
+import org.springframework.core.ReactiveAdapter;
+import org.springframework.core.ReactiveAdapterRegistry;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
-/** Takes each subscription of a {@code Mono} or {@code Flux} through the steps of its {@link CacheCall}. Needs Reactor. */
+/** Takes each subscription of a publisher through the steps of its {@link CacheCall}. Needs Reactor. */
 final class ReactiveCalls {
+    /** Spring's adapters, except that of futures. */
+    private static final ClassValue<Optional<ReactiveAdapter>> ADAPTERS = new ClassValue<>() {
+        @Override
+        protected Optional<ReactiveAdapter> computeValue(Class<?> type) {
+            return Optional.ofNullable(
+                            ReactiveAdapterRegistry.getSharedInstance().getAdapter(type))
+                    .filter(adapter -> adapter.getDescriptor().isDeferred());
+        }
+    };
+
     private ReactiveCalls() {}
 
     /** Spring's proxies turn Kotlin's suspending functions into publishers. */
     static boolean returnsPublisher(Method method) {
         Class<?> type = method.getReturnType();
-        return type == Mono.class
-                || type == Flux.class
-                || (type == Object.class && KotlinDetector.isSuspendingFunction(method));
+        return ADAPTERS.get(type).isPresent() || (type == Object.class && KotlinDetector.isSuspendingFunction(method));
     }
 
-    static boolean isPublisher(@Nullable Object result) {
-        return result instanceof Mono || result instanceof Flux;
-    }
-
-    /** @param skipped the invocation, if the result came from the cache */
-    static Object around(CacheCall call, @Nullable Object result, @Nullable MethodInvocation skipped) {
-        Publisher<?> source = (Publisher<?>) Objects.requireNonNull(result);
-        if (call.changesData()) {
-            Flux<Object> changing = Flux.deferContextual(context -> changing(call, source, context));
-            return source instanceof Mono ? changing.singleOrEmpty() : changing;
+    /** Returns a result of the same type. */
+    static Object around(AnnotatedCall annotated, Object result) {
+        ReactiveAdapter adapter = ADAPTERS.get(result.getClass()).orElse(null);
+        if (adapter == null) {
+            return result;
         }
-        return source instanceof Mono
-                ? Mono.deferContextual(context -> Mono.from(reading(call, source, skipped, context)))
-                : Flux.deferContextual(context -> reading(call, source, skipped, context));
+        Publisher<Object> source = adapter.toPublisher(result);
+        Flux<Object> steps = Flux.deferContextual(context -> annotated.call().changesData()
+                ? changing(annotated, source, context)
+                : reading(annotated, source, context));
+        return adapter.fromPublisher(adapter.isMultiValue() ? steps : steps.singleOrEmpty());
     }
 
-    /** A transaction that has evictions may have changed what the cache holds, so it reads by itself. */
-    private static Publisher<?> reading(
-            CacheCall call, Publisher<?> source, @Nullable MethodInvocation skipped, ContextView context) {
-        if (!isInTransaction(call, context) || skipped == null || !ReactiveTransactions.hasEvictions(context)) {
+    /** Spring looks a key up when the method is called. A change can come before the subscription, also one of its own transaction. */
+    private static Publisher<Object> reading(AnnotatedCall annotated, Publisher<Object> source, ContextView context) {
+        CacheCall call = annotated.call();
+        boolean mayHaveChanged = isInTransaction(call, context) && ReactiveTransactions.hasEvictions(context);
+        if (call.hasRun() || !(mayHaveChanged || call.isOutdated())) {
             return source;
         }
         try {
-            MethodInvocation again = skipped instanceof ProxyMethodInvocation proxy ? proxy.invocableClone() : skipped;
-            return (Publisher<?>) Objects.requireNonNull(again.proceed());
+            Object loaded = Objects.requireNonNull(annotated.uncached(), "the method has returned null");
+            return ADAPTERS.get(loaded.getClass()).orElseThrow().toPublisher(loaded);
         } catch (Throwable failure) {
             return Mono.error(failure);
         }
     }
 
-    private static Flux<Object> changing(CacheCall call, Publisher<?> source, ContextView context) {
+    /** Nobody can tell what a publisher has committed before an error or a cancellation. */
+    private static Flux<Object> changing(AnnotatedCall annotated, Publisher<Object> source, ContextView context) {
+        CacheCall call = annotated.call();
         Evictions transaction = isInTransaction(call, context) ? ReactiveTransactions.evictions(context) : null;
         Mono<Object> end = step(() -> call.end(transaction)).then(Mono.empty());
+        Runnable evictAnyway = () -> annotated.evictAfterFailure(call.hasCommitted());
         return step(call::begin)
-                .thenMany(Flux.<Object>from(source))
+                .thenMany(Flux.from(source).doOnError(failure -> evictAnyway.run()))
                 .onErrorResume(failure -> end.onErrorComplete().then(Mono.error(failure)))
-                .doOnCancel(() -> call.end(transaction))
+                .doOnCancel(() -> {
+                    evictAnyway.run();
+                    call.end(transaction);
+                })
                 .concatWith(end);
     }
 

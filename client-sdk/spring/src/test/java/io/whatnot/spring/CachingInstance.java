@@ -5,10 +5,12 @@ import io.whatnot.testing.LocalCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
 import org.springframework.cache.Cache;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
@@ -170,6 +172,26 @@ final class CachingInstance implements AutoCloseable {
         public String create(Runnable body) {
             body.run();
             return "new key";
+        }
+
+        @CacheEvict(cacheNames = "products", key = "#p0")
+        public Publisher<String> changePublisher(Object key, Mono<String> result) {
+            return result;
+        }
+
+        @CachePut(cacheNames = "products", key = "#p0")
+        public Flux<String> saveFlux(Object key, Flux<String> result) {
+            return result;
+        }
+
+        @CacheEvict(cacheNames = "products", key = "#p0", beforeInvocation = true)
+        public CompletionStage<String> evictBeforeStage(Object key, CompletableFuture<String> result) {
+            return result;
+        }
+
+        @CacheEvict(cacheNames = "products", key = "#p0.toString()")
+        public void changeByText(@Nullable Object key, Runnable body) {
+            body.run();
         }
 
         @CacheEvict(cacheNames = "products", allEntries = true)

@@ -25,7 +25,8 @@ final class FailingEvictionsTest extends TwoInstances {
         cutOffUntilItKnows(a);
         assertThatThrownBy(() -> commit(() -> a.catalog.evict(KEY)))
                 .isInstanceOf(WhatnotException.class)
-                .hasMessageContainingAll("should not be committed", "\"products\"", "CacheErrorHandler", "can't reach");
+                .hasMessageContainingAll(
+                        "refused before its commit", "\"products\"", "CacheErrorHandler", "can't reach");
         assertThat(a.database.commits.get()).isZero();
 
         List<String> run = new ArrayList<>();
@@ -100,7 +101,7 @@ final class FailingEvictionsTest extends TwoInstances {
                     .join();
         }
         assertThatThrownBy(() -> commit(() -> a.catalog.evict(KEY)))
-                .hasMessageContainingAll("should not be committed", "2 callers wait", "whatnot.cache.waiting-max");
+                .hasMessageContainingAll("refused before its commit", "2 callers wait", "whatnot.cache.waiting-max");
         assertThat(a.database.commits.get()).isZero();
         a.caches.getCache("offers").evict(KEY);
 
@@ -139,7 +140,7 @@ final class FailingEvictionsTest extends TwoInstances {
     @Test
     void aTransactionInsideAChangingMethodIsCheckedBeforeItsCommit() {
         assertThatThrownBy(() -> a.catalog.change(KEY, () -> commit(() -> cutOffUntilItKnows(a))))
-                .hasMessageContaining("should not be committed");
+                .hasMessageContaining("refused before its commit");
         assertThat(a.database.commits.get()).isZero();
     }
 
@@ -165,5 +166,37 @@ final class FailingEvictionsTest extends TwoInstances {
 
         assertThatThrownBy(() -> a.catalog.create(commitAndFail)).isInstanceOf(ArithmeticException.class);
         assertThat(b.read("other", "new")).as("the key was in the result").isEqualTo("new");
+    }
+
+    @Test
+    void aMethodThatFailsInsideATransactionEvictsIfThatCommits() {
+        Runnable failing = () -> a.catalog.change(KEY, () -> {
+            throw new ArithmeticException();
+        });
+        b.read(KEY, "old");
+        assertThatThrownBy(() -> commit(failing)).isInstanceOf(ArithmeticException.class);
+        assertThat(b.read(KEY, "new")).isEqualTo("old");
+
+        commit(() -> assertThatThrownBy(failing::run).isInstanceOf(ArithmeticException.class));
+        assertThat(b.read(KEY, "new")).isEqualTo("new");
+    }
+
+    @Test
+    void aKeyThatFailsTooHidesNoFailureOfTheMethod() {
+        b.read(KEY, "old");
+        assertThatThrownBy(() -> a.catalog.changeByText(null, () -> {
+                    commit(() -> {});
+                    throw new ArithmeticException();
+                }))
+                .isInstanceOf(ArithmeticException.class);
+        assertThat(b.read(KEY, "new")).isEqualTo("new");
+    }
+
+    @Test
+    void aClosedClientPromisesNoRepetition() {
+        a.client.close();
+        assertThatThrownBy(() -> a.catalog.evict(KEY))
+                .hasMessageContaining("closed")
+                .hasMessageNotContainingAny("later", "keeps trying");
     }
 }

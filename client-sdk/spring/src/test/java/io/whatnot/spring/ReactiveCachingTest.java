@@ -13,6 +13,7 @@ import org.springframework.transaction.reactive.AbstractReactiveTransactionManag
 import org.springframework.transaction.reactive.GenericReactiveTransaction;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
 import org.springframework.transaction.reactive.TransactionalOperator;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -104,6 +105,49 @@ final class ReactiveCachingTest extends TwoInstances {
         assertThatThrownBy(transactions.transactional(a.catalog.changeMono(KEY, saving))::block)
                 .isInstanceOf(WhatnotException.class);
         assertThat(ends).containsExactly("saved", "rollback");
+    }
+
+    @Test
+    void aPublisherOrFutureThatFailsOrIsCancelledEvictsAllTheSame() {
+        List<Runnable> calls = List.of(
+                () -> a.catalog
+                        .changeMono(KEY, Mono.error(new ArithmeticException()))
+                        .onErrorComplete()
+                        .block(),
+                () -> a.catalog.changeLater(KEY, CompletableFuture.failedFuture(new ArithmeticException())),
+                () -> a.catalog
+                        .saveFlux(KEY, Flux.just("saved").concatWith(Flux.never()))
+                        .blockFirst());
+        for (Runnable call : calls) {
+            passUntil(() -> "old".equals(b.read(KEY, "old")) && b.products().get(KEY) != null);
+            call.run();
+            passUntil(() -> b.products().get(KEY) == null);
+        }
+    }
+
+    @Test
+    void aHitIsLookedAtAgainWhenItIsSubscribed() {
+        a.read(KEY, "old");
+        Mono<String> changeAndRead =
+                a.catalog.changeMono(KEY, Mono.just("saved")).then(a.catalog.findMono(KEY, Mono.just("new")));
+        assertThat(changeAndRead.block()).isEqualTo("new");
+    }
+
+    @Test
+    void plainPublishersAndStagesCountToo() {
+        transactions
+                .transactional(Mono.from(a.catalog.changePublisher(KEY, Mono.just("saved")))
+                        .doOnNext(saved -> b.read(KEY, "old")))
+                .block();
+        assertThat(b.products().get(KEY)).isNull();
+
+        CompletableFuture<String> result = new CompletableFuture<>();
+        CompletableFuture<String> saved =
+                a.catalog.evictBeforeStage(KEY, result).toCompletableFuture();
+        b.read(KEY, "old");
+        result.complete("saved");
+        saved.join();
+        assertThat(b.products().get(KEY)).isNull();
     }
 
     @SuppressWarnings("serial") // never serialized
