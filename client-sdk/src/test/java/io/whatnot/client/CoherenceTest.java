@@ -9,6 +9,7 @@ import io.whatnot.client.internal.coherence.Writing;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Transaction;
 import io.whatnot.core.state.State;
 import java.time.Duration;
@@ -154,5 +155,24 @@ final class CoherenceTest extends CachingClients {
         node.watch().ended(ErrorCode.COMPACTED);
         cluster.clock.passMillis(1_000);
         assertThat(entry.isOutdated()).isTrue();
+    }
+
+    @Test
+    void aReaderWhoseWatchIsRefusedStoresNothingUntilItHasOne() {
+        Entry<String> entry = load(KEY);
+        node.watch().ended(ErrorCode.NO_SUCH_NAMESPACE);
+        assertThat(entry.isOutdated()).isTrue();
+        assertThat(reader.beginLoad(KEY)).isNull();
+        cluster.clock.passMillis(1_000);
+        assertThat(load(KEY).isCurrent()).isTrue();
+    }
+
+    @Test
+    void aProcessDropsItsOwnEntryAlthoughItsInvalidationIsRefused() {
+        Entry<String> entry = load(KEY);
+        node.next(FakeCall.of(LeaseCommand.Acquire.class), FakeCall.refused(ErrorCode.PERMISSION_DENIED));
+        assertThat(reader.writing().invalidate(List.of(KEY), "writer", Duration.ofMinutes(1)))
+                .isCompletedExceptionally();
+        assertThat(entry.isCurrent()).isFalse();
     }
 }

@@ -21,6 +21,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One process's coherent cache: the real protocol over a map, with slow loads and slow changes. */
@@ -43,23 +44,30 @@ final class CacheUser {
     private final Map<Long, Unfinished> unfinished = new TreeMap<>();
 
     private boolean isStopped;
+    private boolean hasWritten;
 
     /** @param isKnown whether the process was registered as a writer when it made the change */
     private record Unfinished(List<KeyHash> keys, boolean isKnown) {}
 
-    CacheUser(CachingWorld world, SimulatedProcess process, Namespace namespace) {
+    /** @param isQuiet whether it is the cache that has only writes that fail. No later write hides a stale value there */
+    CacheUser(CachingWorld world, SimulatedProcess process, Namespace namespace, boolean isQuiet) {
         this.world = world;
-        this.database = world.database;
+        this.database = isQuiet ? world.quietDatabase : world.database;
         this.process = process;
-        this.coherence = new Coherence(namespace, "/rows", 100, process::nanoTime, new Coherence.Listener() {
-            @Override
-            public void termBegan(boolean droppedStripe) {
-                if (droppedStripe) {
-                    world.tally.count(Seen.DROPPED_STRIPES);
-                }
-            }
-        });
+        this.coherence = new Coherence(
+                namespace, isQuiet ? "/quiet" : "/rows", 100, process::nanoTime, new Coherence.Listener() {
+                    @Override
+                    public void termBegan(boolean droppedStripe) {
+                        if (droppedStripe) {
+                            world.tally.count(Seen.DROPPED_STRIPES);
+                        }
+                    }
+                });
         world.caches.add(this);
+    }
+
+    private Stream<CacheUser> peers() {
+        return world.caches.stream().filter(cache -> cache.database == database);
     }
 
     private void after(long nanos, Runnable action) {
@@ -78,11 +86,16 @@ final class CacheUser {
 
     /** Records that the cache takes room in the session, for one target or two. */
     private Attempt takeRoom() {
-        String owner = process.name() + "/cache-" + database.now();
+        String owner = process.name() + "/cache-" + world.attempts.size();
         List<Target> targets = List.of(Target.element("/rows/0"), Target.element("/rows/1"));
         Attempt attempt = new Attempt(process, owner, targets, false, world.nanos());
         world.attempts.add(attempt);
         return attempt;
+    }
+
+    /** Whether it is that process's, and takes room in its session for the registration. */
+    boolean isWriterOf(SimulatedProcess other) {
+        return hasWritten && process == other;
     }
 
     // ---- reading
@@ -158,6 +171,7 @@ final class CacheUser {
     /** Updates or invalidates one key, several, or all. */
     void write(SplittableRandom dice) {
         after(0, () -> {
+            hasWritten = true;
             int kind = dice.nextInt(10);
             List<KeyHash> keys = kind < 2 ? KEYS.subList(0, 3) : List.of(KEYS.get(dice.nextInt(KEYS.size())));
             List<KeyHash> named = new ArrayList<>(keys);
@@ -173,6 +187,34 @@ final class CacheUser {
                 case 1 -> commitAndEvict(asked, room, keys, dice);
                 default -> update(coherence.writing().update(asked, room.owner, WAIT), room, keys, dice);
             }
+        });
+    }
+
+    /** Lets all processes read the key of the writes below. */
+    void readEverywhere() {
+        peers().forEach(cache -> cache.read(KEYS.subList(0, 1)));
+    }
+
+    /** Announces and commits a change, and never gets to its invalidation. */
+    void commitOnly() {
+        after(0, () -> {
+            hasWritten = true;
+            world.onAnswer(coherence.writing().announce().known(), (nothing, failure) -> {
+                if (failure == null && !isStopped) {
+                    change(KEYS.subList(0, 1), true);
+                }
+            });
+        });
+    }
+
+    /** Commits a change although the process may be cut off, as with a handler that ignores failures. */
+    void commitAnyway() {
+        after(0, () -> {
+            hasWritten = true;
+            List<KeyHash> keys = KEYS.subList(0, 1);
+            Attempt room = takeRoom();
+            long changed = change(keys, false);
+            await(coherence.writing().invalidateOrOwe(keys, room.owner, WAIT), room, keys, changed, changed);
         });
     }
 
@@ -246,9 +288,7 @@ final class CacheUser {
             room.endedNanos = world.nanos() + 200 * MILLI; // it does not wait for its release
             keys.forEach(key -> database.returned(key, called, changed));
             // The worst moment for a get, also in a process that is paused and has not heard of anything.
-            world.caches.stream()
-                    .filter(cache -> !cache.process.isSuspended())
-                    .forEach(cache -> keys.forEach(cache::serve));
+            peers().filter(cache -> !cache.process.isSuspended()).forEach(cache -> keys.forEach(cache::serve));
         });
     }
 
@@ -272,7 +312,7 @@ final class CacheUser {
     private void outdate(List<KeyHash> keys, long changed) {
         world.simulation.say(() -> "the change of " + keys + " at " + changed + " must be known by now");
         keys.forEach(key -> database.returned(key, 0, changed));
-        world.caches.forEach(cache -> cache.read(keys));
+        peers().forEach(cache -> cache.read(keys));
     }
 
     private void read(List<KeyHash> keys) {

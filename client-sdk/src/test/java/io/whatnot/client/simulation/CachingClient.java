@@ -36,6 +36,7 @@ final class CachingClient {
     final SimulatedProcess process;
     final NamespaceManager client;
     final CacheUser cache;
+    final CacheUser quietCache;
 
     private final CachingWorld world;
     private final Namespace namespace;
@@ -77,7 +78,8 @@ final class CachingClient {
                 new Random(dice.nextLong()));
         this.namespace = client.namespace(CachingWorld.NAMESPACE);
         this.writer = new CachingWriter(world, namespace);
-        this.cache = new CacheUser(world, process, namespace);
+        this.cache = new CacheUser(world, process, namespace, false);
+        this.quietCache = new CacheUser(world, process, namespace, true);
         favourites.add(anyTargets(dice));
         favourites.add(anyTargets(dice));
     }
@@ -319,6 +321,7 @@ final class CachingClient {
         isGone = true;
         writer.stop();
         cache.stop();
+        quietCache.stop();
         world.attempts.stream()
                 .filter(attempt -> attempt.process == process && attempt.endedNanos == Long.MAX_VALUE)
                 .forEach(this::end);

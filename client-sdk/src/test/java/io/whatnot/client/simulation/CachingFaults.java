@@ -96,7 +96,7 @@ final class CachingFaults {
         }
     }
 
-    private void cutOff(SimulatedProcess client, long nanos) {
+    void cutOff(SimulatedProcess client, long nanos) {
         world.cluster.network().breakLines(client);
         world.cluster.names().forEach(node -> world.cluster.network().cut(client.name(), node, nanos));
     }

@@ -34,6 +34,8 @@ final class CachingSimulator {
         FAULT,
         KILL_CLIENT,
         CLOSE_CLIENT,
+        /** A client commits a change when it has been cut off for longer than its session lasts. */
+        COMMIT_LATE,
         AWAIT_QUIET
     }
 
@@ -64,6 +66,9 @@ final class CachingSimulator {
                 Kind kind =
                         dice.nextInt(8) != 0 ? Kind.FAULT : dice.nextBoolean() ? Kind.KILL_CLIENT : Kind.CLOSE_CLIENT;
                 moves.add(new Move(kind, dice.nextLong(5 * MILLI), dice.nextLong()));
+            }
+            if (dice.nextInt(8) == 0) {
+                moves.add(new Move(Kind.COMMIT_LATE, 0, dice.nextLong()));
             }
             addCalls(moves, 14, 60, dice);
             addCalls(moves, 14, 400, dice);
@@ -145,6 +150,10 @@ final class CachingSimulator {
             }
             case KILL_CLIENT, CLOSE_CLIENT -> {
                 faultCount++;
+                client.quietCache.readEverywhere();
+                world.pass(100 * MILLI);
+                client.quietCache.commitOnly();
+                world.pass(100 * MILLI);
                 world.disturb(0);
                 if (move.kind == Kind.KILL_CLIENT || client.process.isStalled()) {
                     client.die();
@@ -152,6 +161,16 @@ final class CachingSimulator {
                     close(client);
                 }
                 clients.set(who, newClient());
+            }
+            case COMMIT_LATE -> {
+                faultCount++;
+                long pastTheTtl = (CachingWorld.TTL_MILLIS_MAX + 500) * MILLI;
+                world.disturb(pastTheTtl + 1_000 * MILLI);
+                faults.cutOff(client.process, pastTheTtl + 1_000 * MILLI);
+                world.pass(pastTheTtl);
+                client.quietCache.readEverywhere();
+                world.pass(200 * MILLI);
+                client.quietCache.commitAnyway();
             }
             case AWAIT_QUIET -> awaitQuiet();
         }

@@ -41,6 +41,7 @@ final class CachingWorld {
     final ProgressChecker progress = new ProgressChecker(this);
     final RefusalChecker refusals = new RefusalChecker(this);
     final StalenessChecker database = new StalenessChecker(this);
+    final StalenessChecker quietDatabase = new StalenessChecker(this);
     /** Those of the living processes. */
     final List<CacheUser> caches = new ArrayList<>();
     /** All requests for leases, oldest first. */
@@ -54,6 +55,9 @@ final class CachingWorld {
 
     SimulatedCluster cluster;
     private long quietFromNanos;
+
+    /** When a session was last found full, in which no debt can be paid. */
+    private long fullNanos;
 
     CachingWorld(Simulation simulation, SplittableRandom chance) {
         this.simulation = simulation;
@@ -78,6 +82,7 @@ final class CachingWorld {
                 .anyMatch(result ->
                         result instanceof Result.Refused refused && refused.code() == ErrorCode.RESOURCE_EXHAUSTED)) {
             progress.sessionIsFull();
+            fullNanos = nanos();
         }
         commit.applied().pushes().forEach(push -> {
             if (push.result() instanceof Result.Granted granted && granted.caching() == Caching.RECALLED) {
@@ -146,7 +151,7 @@ final class CachingWorld {
     }
 
     private void whenSettled(long fromNanos, Runnable check) {
-        if (nanos() - fromNanos >= PAYS_NANOS && isQuietSince(nanos() - PAYS_NANOS)) {
+        if (nanos() - Math.max(fromNanos, fullNanos) >= PAYS_NANOS && isQuietSince(nanos() - PAYS_NANOS)) {
             check.run();
         } else {
             simulation.after(100 * MILLI, () -> whenSettled(fromNanos, check));

@@ -61,7 +61,10 @@ final class RefusalChecker {
                         .flatMap(other -> other.targets.stream())
                         .mapToInt(target -> target.mode() == Mode.SHARED ? 2 : 1) // a shared use may need a copy
                         .sum();
-                require(targets > world.ownedMax, IDLE, words);
+                long registrations = world.caches.stream()
+                        .filter(cache -> cache.isWriterOf(request.process))
+                        .count();
+                require(targets + registrations > world.ownedMax, IDLE, words);
             }
             default -> require(false, WORKS, words);
         }

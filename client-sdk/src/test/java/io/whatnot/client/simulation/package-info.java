@@ -36,7 +36,7 @@
  *
  * <p>{@code --caching} runs the <b>caching world</b> instead (C1 to C5). In each client, several owners take cached and
  * plain leases, nest them, write under them, and sometimes never close them. Each client also has a coherent cache of a
- * database with slow loads. A storm of faults, which can include a loss of memory, is followed by a quiet time. In
+ * database with slow loads, and a second one whose writers always fail. A storm of faults, which can include a loss of memory, is followed by a quiet time. In
  * that time, each wait and each refusal needs a cause in the application's calls. A run of 100 seeds or more fails if
  * one of the events that it counts never happened.
  *
