@@ -22,8 +22,6 @@ final class Evictions {
     /** For each cache. Beyond it, the cache is cleared. */
     static final int KEYS_MAX = 1_000;
 
-    private static final Runnable NO_FAILURE = () -> {};
-
     /** Those of one cache. */
     private static final class Batch {
         final NamedCache cache;
@@ -148,7 +146,7 @@ final class Evictions {
             Batch batch, CompletableFuture<Void> step, BiFunction<String, String, String> words) {
         List<Report> reports = batch.reports();
         return step.handle((nothing, failure) -> failure == null
-                ? NO_FAILURE
+                ? () -> {}
                 : () -> {
                     batch.hasFailed = true;
                     RuntimeException told = explained(failure, batch.cache.name(), words);

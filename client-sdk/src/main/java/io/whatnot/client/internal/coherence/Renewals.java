@@ -13,7 +13,9 @@ import io.whatnot.core.model.Result;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +37,8 @@ final class Renewals {
 
     private final Site site;
     private final Place place;
-    private CompletableFuture<Whole> whole = CompletableFuture.completedFuture(Whole.NONE);
+    private final AtomicReference<CompletableFuture<Whole>> whole =
+            new AtomicReference<>(CompletableFuture.completedFuture(Whole.NONE));
 
     Renewals(Site site, Place place) {
         this.site = site;
@@ -104,21 +107,15 @@ final class Renewals {
                 : CompletableFuture.completedFuture(new Renewal(all.stamp, listed, null));
     }
 
-    /** Calls the client only outside its monitor. Never fails. */
+    /** Never fails. */
     private CompletableFuture<Whole> whole() {
-        CompletableFuture<Whole> latest;
-        synchronized (this) {
-            latest = whole;
-        }
+        CompletableFuture<Whole> latest = Objects.requireNonNull(whole.get());
         if (!latest.isDone() || latest.join().stamp.isValid() || !site.all.hasManyIdleLeases()) {
             return latest;
         }
         CompletableFuture<Whole> next = new CompletableFuture<>();
-        synchronized (this) {
-            if (!whole.equals(latest)) {
-                return whole;
-            }
-            whole = next;
+        if (!whole.compareAndSet(latest, next)) {
+            return Objects.requireNonNull(whole.get());
         }
         // It never waits, because it would keep the writers of other stripes waiting behind it.
         CompletableFuture.completedFuture(place.stripes()) // so that an exception also ends the attempt
