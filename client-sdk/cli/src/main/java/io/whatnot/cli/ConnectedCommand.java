@@ -14,7 +14,12 @@ abstract class ConnectedCommand implements Callable<Integer> {
 
     /** The options that say where the cluster is; they may stand before the command's name or after it. */
     Connection connection() {
-        return ((Whatnot) spec.root().userObject()).connection;
+        return Connection.of(spec);
+    }
+
+    /** The class whose {@code main} runs commands, for a command that starts another process. */
+    Class<?> mainClass() {
+        return spec.root().userObject().getClass();
     }
 
     /** Whether the command line has this option, before the command's name or after it. */
@@ -29,7 +34,7 @@ abstract class ConnectedCommand implements Callable<Integer> {
         if (connection().isJson()) {
             return new PrintWriter(new JsonLines(out), true);
         }
-        Shell shell = connection().shell;
+        SharedClients shell = connection().shell;
         boolean isForPrograms = isExact() && (shell == null || !shell.isInteractive());
         return isForPrograms ? out : new PrintWriter(new HarmlessText(out), true);
     }

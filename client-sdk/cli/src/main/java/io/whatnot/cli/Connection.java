@@ -1,5 +1,7 @@
 package io.whatnot.cli;
 
+import picocli.CommandLine.Model.CommandSpec;
+import java.util.Objects;
 import io.whatnot.client.Credentials;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
@@ -22,6 +24,9 @@ import picocli.CommandLine.ScopeType;
 
 /** Where to find the cluster, and what in it. All commands inherit these options. */
 final class Connection {
+    /** The name under which the top command has these options. */
+    static final String MIXIN = "connection";
+
     @Option(
             names = {"-c", "--connect"},
             scope = ScopeType.INHERIT,
@@ -123,7 +128,7 @@ final class Connection {
 
     /** The shell that the command runs in; null if it has a process of its own. */
     @Nullable
-    Shell shell;
+    SharedClients shell;
 
     /** How long to wait for an answer of the cluster, if nobody says otherwise. */
     private static final int USUAL_SECONDS = 10;
@@ -172,6 +177,11 @@ final class Connection {
             }
         });
         return arguments;
+    }
+
+    /** The options of the command line that this command is a part of. */
+    static Connection of(CommandSpec command) {
+        return (Connection) Objects.requireNonNull(command.root().mixins().get(MIXIN)).userObject();
     }
 
     /** In a shell all commands have the same client. */

@@ -37,35 +37,12 @@ final class ElementCommands {
         return version;
     }
 
-    /** What all of them have. */
-    abstract static class OnElement extends ConnectedCommand {
-        @Override
-        public Integer call() throws Exception {
-            try (NamespaceManager manager = connection().open()) {
-                return run(connection().namespace(manager), out());
-            }
-        }
-
-        abstract int run(Namespace namespace, PrintWriter out) throws Exception;
-
-        /** The root is never missing, even if nobody has used the namespace yet. */
-        static boolean isMissing(Namespace namespace, String path) throws InterruptedException {
-            return !namespace.element(path).path().isRoot() && !namespace.exists(path);
-        }
-
-        /** Says that the element does not exist, and returns the exit code for that. */
-        int missing(String path) {
-            err().println("there is no element at " + path);
-            return 1;
-        }
-    }
-
     /** Shows a value. */
     @Command(
             name = "get",
             mixinStandardHelpOptions = true,
             description = "Prints an element's value. Exit code 1 if the element does not exist.")
-    static final class Get extends OnElement {
+    static final class Get extends InNamespace {
         @Parameters(paramLabel = "PATH")
         private String path = "";
 
@@ -122,7 +99,7 @@ final class ElementCommands {
             name = "put",
             mixinStandardHelpOptions = true,
             description = "Writes an element's value, and registers the element if necessary.")
-    static final class Put extends OnElement {
+    static final class Put extends InNamespace {
         @Parameters(index = "0", paramLabel = "PATH")
         private String path = "";
 
@@ -198,7 +175,7 @@ final class ElementCommands {
             mixinStandardHelpOptions = true,
             description =
                     "Registers an element. With --unique, registers a child with a unique name, and prints its path.")
-    static final class Register extends OnElement {
+    static final class Register extends InNamespace {
         @Parameters(paramLabel = "PATH")
         private String path = "";
 
@@ -226,7 +203,7 @@ final class ElementCommands {
 
     /** Deletes. */
     @Command(name = "rm", mixinStandardHelpOptions = true, description = "Deletes an element.")
-    static final class Remove extends OnElement {
+    static final class Remove extends InNamespace {
         @Parameters(paramLabel = "PATH")
         private String path = "";
 

@@ -22,7 +22,7 @@ final class LockListings {
             mixinStandardHelpOptions = true,
             description = "Lists the leases on a path and on everything below it. \"whatnot admin revoke\" accepts"
                     + " their ids.")
-    static final class Leases extends ElementCommands.OnElement {
+    static final class Leases extends InNamespace {
         @Parameters(arity = "0..1", paramLabel = "PATH", description = "Default: /.")
         private String path = "/";
 
@@ -51,7 +51,7 @@ final class LockListings {
             mixinStandardHelpOptions = true,
             description = "Lists the leases on a path and the requests that wait for it, in order. \"whatnot admin"
                     + " revoke\" accepts their ids.")
-    static final class Queue extends ElementCommands.OnElement {
+    static final class Queue extends InNamespace {
         @Parameters(arity = "0..1", paramLabel = "PATH", description = "Default: /.")
         private String path = "/";
 

@@ -28,7 +28,7 @@ final class PoolCommands {
             name = "create",
             mixinStandardHelpOptions = true,
             description = "Creates a pool with this number of slots.")
-    static final class Create extends ElementCommands.OnElement {
+    static final class Create extends InNamespace {
         @Parameters(index = "0", paramLabel = "PATH")
         private String path = "";
 
@@ -63,7 +63,7 @@ final class PoolCommands {
             mixinStandardHelpOptions = true,
             description = "Changes the size of a pool. Existing claims stay; while they use more slots than the new"
                     + " size, no claim is granted.")
-    static final class Resize extends ElementCommands.OnElement {
+    static final class Resize extends InNamespace {
         @Parameters(index = "0", paramLabel = "PATH")
         private String path = "";
 
@@ -82,7 +82,7 @@ final class PoolCommands {
             name = "remove",
             mixinStandardHelpOptions = true,
             description = "Removes a pool. Its claims end, and waiting claims fail.")
-    static final class Remove extends ElementCommands.OnElement {
+    static final class Remove extends InNamespace {
         @Parameters(paramLabel = "PATH")
         private String path = "";
 
@@ -99,7 +99,7 @@ final class PoolCommands {
             mixinStandardHelpOptions = true,
             description = "Shows the pool that serves a path, its claims, and the waiting claims. Exit code 1 if"
                     + " there is none.")
-    static final class Show extends ElementCommands.OnElement {
+    static final class Show extends InNamespace {
         @Parameters(paramLabel = "PATH")
         private String path = "";
 

@@ -25,7 +25,7 @@ final class PruneCommands {
             mixinStandardHelpOptions = true,
             description = "Sets the policy for idle elements at and below a path. \"whatnot get -l PATH\" shows the"
                     + " policy that applies.")
-    static final class Set extends ElementCommands.OnElement {
+    static final class Set extends InNamespace {
         @Parameters(paramLabel = "PATH")
         private String path = "";
 
@@ -78,7 +78,7 @@ final class PruneCommands {
             name = "policies",
             mixinStandardHelpOptions = true,
             description = "Lists the policies for idle elements of a namespace.")
-    static final class Policies extends ElementCommands.OnElement {
+    static final class Policies extends InNamespace {
         @Override
         int run(Namespace namespace, PrintWriter out) throws InterruptedException {
             List<Result.PolicyView> policies = namespace.prunePolicies();
@@ -102,7 +102,7 @@ final class PruneCommands {
             name = "touch",
             mixinStandardHelpOptions = true,
             description = "Restarts the idle time of an element, as if it had been changed now.")
-    static final class Touch extends ElementCommands.OnElement {
+    static final class Touch extends InNamespace {
         @Parameters(paramLabel = "PATH")
         private String path = "";
 

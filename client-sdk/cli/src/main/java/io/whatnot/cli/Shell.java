@@ -21,7 +21,7 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 
 /** Runs one command after the other, over the same connections and with the options that the shell was started with. */
-final class Shell implements IDefaultValueProvider, AutoCloseable {
+final class Shell implements SharedClients, IDefaultValueProvider, AutoCloseable {
     /** What a shell has besides the commands of {@code whatnot}. */
     static final List<String> OWN_COMMANDS = List.of("use", "help", "exit");
 
@@ -51,14 +51,15 @@ final class Shell implements IDefaultValueProvider, AutoCloseable {
      */
     Shell(CommandSpec started, PrintWriter out, PrintWriter err, boolean isInteractive) {
         this.started = started;
-        this.connection = ((Whatnot) started.userObject()).connection;
+        this.connection = Connection.of(started);
         this.out = out;
         this.err = err;
         this.isInteractive = isInteractive;
         this.namespace = connection.namespace;
     }
 
-    boolean isInteractive() {
+    @Override
+    public boolean isInteractive() {
         return isInteractive;
     }
 
@@ -72,13 +73,13 @@ final class Shell implements IDefaultValueProvider, AutoCloseable {
         return isEnded;
     }
 
-    /** The connection of that name, for all commands that ask for it. */
-    NamespaceManager keep(String name, Supplier<NamespaceManager> connect) {
+    @Override
+    public NamespaceManager keep(String name, Supplier<NamespaceManager> connect) {
         return connections.get(name, connect);
     }
 
-    /** The connection that most commands use. */
-    NamespaceManager manager() {
+    @Override
+    public NamespaceManager manager() {
         return keep("", connection::openAlone);
     }
 

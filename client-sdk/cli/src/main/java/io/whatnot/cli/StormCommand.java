@@ -176,7 +176,7 @@ final class StormCommand extends ConnectedCommand {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
                 System.getProperty("java.class.path"),
-                Whatnot.class.getName(),
+                mainClass().getName(),
                 "bench",
                 StormSendersCommand.NAME,
                 "--output=text",

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
             "Put texts with blanks into double quotes. In quotes, write \\\" for a double quote and"
                     + " \\\\ for a backslash. Empty lines and lines that begin with # are ignored."
         })
-final class TransactCommand extends ElementCommands.OnElement {
+final class TransactCommand extends InNamespace {
     private static final int FILE_BYTES_MAX = 4 << 20;
 
     @Parameters(

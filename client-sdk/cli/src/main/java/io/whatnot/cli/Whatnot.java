@@ -80,7 +80,7 @@ public final class Whatnot {
     static final int WRONG_USAGE = 2;
     private static final int INTERRUPTED = 130; // as in shells
 
-    @Mixin
+    @Mixin(name = Connection.MIXIN)
     final Connection connection = new Connection();
 
     Whatnot() {}

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         description = "Explains the longest recent waits for locks and claims: who waited, for whom, and how it ended."
                 + " Works without a leader.")
-final class WhyCommand extends ElementCommands.OnElement {
+final class WhyCommand extends InNamespace {
     private static final Duration AROUND_A_TIME = Duration.ofMinutes(2);
     private static final Duration BEFORE_NOW = Duration.ofMinutes(15);
 

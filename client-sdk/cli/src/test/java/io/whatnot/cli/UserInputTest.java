@@ -127,7 +127,7 @@ final class UserInputTest {
                 return result;
             };
             CommandLine command = Whatnot.withAllCommands();
-            ElementCommands.OnElement tree = command.parseArgs("tree", "/")
+            InNamespace tree = command.parseArgs("tree", "/")
                     .subcommand()
                     .commandSpec()
                     .commandLine()

@@ -1,5 +1,6 @@
 package io.whatnot.node.raft;
 
+import io.whatnot.node.raft.log.Voters;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
@@ -9,7 +10,6 @@ import io.whatnot.core.state.State;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.node.raft.log.LostState;
 import io.whatnot.node.raft.log.MetadataStorage;
-import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import io.whatnot.node.raft.membership.Members;
 import io.whatnot.node.raft.recovery.Elections;
 import io.whatnot.node.raft.transport.RaftStream;

@@ -1,10 +1,10 @@
 package io.whatnot.node.raft;
 
+import io.whatnot.node.raft.log.Voters;
 import com.alipay.sofa.jraft.Node;
 import io.whatnot.node.raft.NodeLog.Listed;
 import io.whatnot.node.raft.log.LostState;
 import io.whatnot.node.raft.log.MetadataStorage;
-import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import io.whatnot.node.raft.recovery.Elections;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.whatnot.node.raft;
 
+import io.whatnot.node.raft.log.Voters;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -539,7 +540,7 @@ final class RaftLogTest {
         for (long index = entries.getFirstLogIndex(); index <= entries.getLastLogIndex(); index++) {
             LogEntry entry = entries.getEntry(index);
             if (entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION) {
-                RaftMetadata.Voters voters = SizedLogStorage.voters(entry);
+                Voters voters = SizedLogStorage.voters(entry);
                 configurations.add("voters " + new TreeSet<>(voters.voters()) + ", before " + voters.old());
             }
         }

@@ -1,12 +1,12 @@
 package io.whatnot.node.raft.elastic;
 
+import io.whatnot.node.raft.log.Voters;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.google.protobuf.Message;
 import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.state.State;
 import io.whatnot.node.raft.ReplicaRules;
-import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import io.whatnot.node.raft.transport.RaftStream;
 import java.util.List;
 import java.util.function.Supplier;

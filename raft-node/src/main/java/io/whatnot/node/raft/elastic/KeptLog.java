@@ -1,5 +1,6 @@
 package io.whatnot.node.raft.elastic;
 
+import io.whatnot.node.raft.log.Voters;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
@@ -8,7 +9,6 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import io.whatnot.node.raft.log.MemoryLogStorage;
-import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import io.whatnot.node.raft.log.SizedLogStorage;
 import java.util.List;
 import java.util.Map;

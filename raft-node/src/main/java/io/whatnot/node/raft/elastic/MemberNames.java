@@ -1,8 +1,8 @@
 package io.whatnot.node.raft.elastic;
 
+import io.whatnot.node.raft.log.Voters;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.whatnot.core.wire.Endpoints;
-import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import io.whatnot.node.raft.transport.PeerIds;
 import java.util.List;
 import java.util.Set;

@@ -1,5 +1,6 @@
 package io.whatnot.node.raft.elastic;
 
+import io.whatnot.node.raft.log.Voters;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.conf.Configuration;
@@ -10,7 +11,6 @@ import io.whatnot.node.raft.RaftPort;
 import io.whatnot.node.raft.Replica;
 import io.whatnot.node.raft.ReplicaOptions;
 import io.whatnot.node.raft.jraft.ConfigurationChanges;
-import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import io.whatnot.node.raft.transport.PeerIds;
 import io.whatnot.node.raft.transport.RaftRpcClient;
 import java.io.IOException;

@@ -3,7 +3,6 @@ package io.whatnot.node.raft.log;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.node.raft.FatalError;
 import io.whatnot.node.raft.RaftLogOptions;
-import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

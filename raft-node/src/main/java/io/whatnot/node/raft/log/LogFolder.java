@@ -1,7 +1,6 @@
 package io.whatnot.node.raft.log;
 
 import io.whatnot.node.raft.FatalError;
-import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

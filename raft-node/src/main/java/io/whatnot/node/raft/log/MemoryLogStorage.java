@@ -2,7 +2,6 @@ package io.whatnot.node.raft.log;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
-import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Predicate;

@@ -2,7 +2,6 @@ package io.whatnot.node.raft.log;
 
 import io.whatnot.node.raft.RaftMember;
 import io.whatnot.node.raft.log.RaftMetadata.Membership;
-import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -132,7 +132,7 @@ public final class MetadataStorage implements RaftMetaStorage {
     }
 
     /** Remembers a configuration if it is the latest; call before its entry is acknowledged. */
-    public boolean noteConfiguration(RaftMetadata.Voters configuration) {
+    public boolean noteConfiguration(Voters configuration) {
         return change(old -> configuration.isAtLeast(
                         old.configuration().term(), old.configuration().index())
                 ? old.withConfiguration(configuration)
@@ -140,7 +140,7 @@ public final class MetadataStorage implements RaftMetaStorage {
     }
 
     /** Saves a configuration if it is the latest, and records whether {@code self} has ever been a voter. */
-    public boolean noteConfiguration(RaftMetadata.Voters configuration, String self) {
+    public boolean noteConfiguration(Voters configuration, String self) {
         return change(old -> {
             RaftMetadata counted = configuration.voters().contains(self) ? old.counting() : old;
             return configuration.isAtLeast(

@@ -5,7 +5,6 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.google.protobuf.ByteString;
-import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;

@@ -5,7 +5,6 @@ import io.whatnot.core.state.ImageReader;
 import io.whatnot.core.state.ImageWriter;
 import io.whatnot.core.state.State;
 import io.whatnot.core.time.PacedOutputStream;
-import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;

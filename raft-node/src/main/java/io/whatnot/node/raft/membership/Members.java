@@ -1,5 +1,6 @@
 package io.whatnot.node.raft.membership;
 
+import io.whatnot.node.raft.log.Voters;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcContext;
@@ -10,7 +11,6 @@ import io.whatnot.node.raft.FatalError;
 import io.whatnot.node.raft.RaftMember;
 import io.whatnot.node.raft.log.MetadataStorage;
 import io.whatnot.node.raft.log.RaftMetadata;
-import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import io.whatnot.node.raft.transport.PeerIds;
 import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.v1.RaftMessages.WhoRequest;

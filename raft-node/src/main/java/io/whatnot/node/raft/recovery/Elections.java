@@ -1,5 +1,6 @@
 package io.whatnot.node.raft.recovery;
 
+import io.whatnot.node.raft.log.Voters;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.google.protobuf.ByteString;
@@ -8,7 +9,6 @@ import com.google.protobuf.UnknownFieldSet;
 import io.whatnot.node.raft.log.LostState;
 import io.whatnot.node.raft.log.MetadataStorage;
 import io.whatnot.node.raft.log.RaftMetadata;
-import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import io.whatnot.node.raft.transport.PeerIds;
 import io.whatnot.node.raft.transport.RaftStream;
 import io.whatnot.node.raft.transport.VoteInterceptor;

@@ -1,5 +1,6 @@
 package io.whatnot.node.raft.recovery;
 
+import io.whatnot.node.raft.log.Voters;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
@@ -9,7 +10,6 @@ import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.state.TtlBounds;
 import io.whatnot.node.raft.log.MetadataStorage;
 import io.whatnot.node.raft.log.RaftMetadata;
-import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import io.whatnot.node.raft.membership.Members;
 import io.whatnot.node.raft.membership.RaftMembership;
 import io.whatnot.node.raft.transport.PeerIds;

@@ -47,7 +47,7 @@ final class SnapshotFilesTest {
         assertThat(read(META, SnapshotFiles.NAMES).revision()).isEqualTo(state.revision());
         assertThat(SnapshotFiles.voters(META))
                 .isEqualTo(
-                        new RaftMetadata.Voters(7, 42, List.of("127.0.0.1:1", "127.0.0.1:2"), List.of("127.0.0.1:2")));
+                        new Voters(7, 42, List.of("127.0.0.1:1", "127.0.0.1:2"), List.of("127.0.0.1:2")));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.whatnot.node.raft.membership;
 
+import io.whatnot.node.raft.log.Voters;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -16,7 +17,6 @@ import io.whatnot.node.raft.RaftMember;
 import io.whatnot.node.raft.log.MetadataFile;
 import io.whatnot.node.raft.log.MetadataStorage;
 import io.whatnot.node.raft.log.RaftMetadata;
-import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import io.whatnot.node.raft.transport.PeerIds;
 import io.whatnot.node.raft.transport.RaftNodeOptions;
 import io.whatnot.node.raft.transport.RaftRpcClient;

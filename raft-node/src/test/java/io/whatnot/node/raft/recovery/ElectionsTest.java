@@ -1,5 +1,6 @@
 package io.whatnot.node.raft.recovery;
 
+import io.whatnot.node.raft.log.Voters;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +11,6 @@ import io.whatnot.node.raft.log.LostState;
 import io.whatnot.node.raft.log.MetadataFile;
 import io.whatnot.node.raft.log.MetadataStorage;
 import io.whatnot.node.raft.log.RaftMetadata;
-import io.whatnot.node.raft.log.RaftMetadata.Voters;
 import io.whatnot.node.raft.transport.RaftStream;
 import io.whatnot.node.raft.v1.RaftMessages.VoteTerms;
 import java.io.IOException;
