@@ -341,7 +341,7 @@
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
                 <compilerArgs combine.children="append">
-                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:PackageLocation:ERROR -Xep:NullAway:ERROR -Xep:FutureReturnValueIgnored:OFF -XepOpt:NullAway:AnnotatedPackages=io.whatnot -XepOpt:NullAway:UnannotatedSubPackages=io.whatnot.core.protocol.(v1|log),io.whatnot.node.raft.v1,io.whatnot.node.etcd.v3 -XepOpt:NullAway:JSpecifyMode=false</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:PackageLocation:ERROR -Xep:NullAway:ERROR -Xep:FutureReturnValueIgnored:OFF -XepOpt:NullAway:AnnotatedPackages=io.whatnot -XepOpt:NullAway:UnannotatedSubPackages=io.whatnot.core.protocol.(v1|log),io.whatnot.node.raft.v1,io.whatnot.node.port.etcd.v3 -XepOpt:NullAway:JSpecifyMode=false</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>

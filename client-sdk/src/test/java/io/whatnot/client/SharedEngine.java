@@ -2,8 +2,8 @@ package io.whatnot.client;
 
 import io.whatnot.client.internal.ManagerBuilder;
 import io.whatnot.client.internal.wire.InProcessWire;
-import io.whatnot.core.engine.DirectLog;
 import io.whatnot.core.engine.Engine;
+import io.whatnot.core.engine.base.DirectLog;
 import io.whatnot.core.engine.keys.KeyService;
 import io.whatnot.core.time.SystemScheduler;
 import java.time.Duration;

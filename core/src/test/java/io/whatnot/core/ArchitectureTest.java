@@ -3,7 +3,6 @@ package io.whatnot.core;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -11,7 +10,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
-import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,7 +23,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import io.whatnot.core.engine.Engine;
+import io.whatnot.core.state.State;
+import io.whatnot.core.state.Step;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Arrays;
@@ -42,6 +41,7 @@ import java.util.UUID;
 import java.util.WeakHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -51,6 +51,10 @@ class ArchitectureTest {
     private static final String PROTOCOL = "io.whatnot.core.protocol..";
     private static final String STATE = "io.whatnot.core.state..";
     private static final String MAP = "io.whatnot.core.state.map..";
+    private static final String RULES = "io.whatnot.core.state.rules";
+    private static final String COMMANDS = "io.whatnot.core.state.commands";
+    private static final String QUERIES = "io.whatnot.core.state.queries";
+    private static final String IMAGE = "io.whatnot.core.state.image";
     private static final String ENGINE = "io.whatnot.core.engine..";
     private static final String MARKS = "io.whatnot.core.annotation";
     private static final String OURS = "io.whatnot..";
@@ -65,6 +69,11 @@ class ArchitectureTest {
             .importPackages("io.whatnot.core");
 
     // ---- arrows
+
+    @Test
+    void thePackagesFormNoCircle() {
+        slices().matching("io.whatnot.(**)").should().beFreeOfCycles().check(CORE);
+    }
 
     @Test
     void theModelDependsOnNothingElseOfOurs() {
@@ -104,7 +113,7 @@ class ArchitectureTest {
                 .that()
                 .resideInAPackage(STATE)
                 .and()
-                .haveNameNotMatching("io\\.whatnot\\.core\\.state\\.Image.*")
+                .resideOutsideOfPackage(IMAGE)
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(PROTOCOL, "com.google.protobuf..")
@@ -141,7 +150,41 @@ class ArchitectureTest {
         assertThat(CORE.getPackage("io.whatnot.core.state").getSubpackages().stream()
                         .map(JavaPackage::getRelativeName))
                 .as("a new concern is to be held by the rules above too")
-                .containsExactlyInAnyOrder("tree", "lock", "session", "access", "keys", "map");
+                .containsExactlyInAnyOrder(
+                        "tree", "lock", "session", "access", "keys", "map", "rules", "commands", "queries", "image");
+    }
+
+    @Test
+    void commandsQueriesAndImagesDontKnowEachOther() {
+        for (String layer : List.of(COMMANDS, QUERIES, IMAGE)) {
+            noClasses()
+                    .that(resideInAPackage(STATE).and(not(resideInAPackage(layer))))
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage(layer)
+                    .check(CORE);
+        }
+    }
+
+    /** Java can't show members to some packages alone, so those that change a state are public. */
+    @Test
+    void nothingButCommandsTheirRulesAndImagesChangesAState() {
+        DescribedPredicate<JavaClass> others = resideInAPackage(QUERIES).or(not(resideInAPackage(STATE)));
+        noClasses()
+                .that(others)
+                .should()
+                .setFieldWhere(
+                        describe("is of a state", set -> set.getTargetOwner().isEquivalentTo(State.class)))
+                .orShould()
+                .callMethodWhere(describe(
+                        "changes a state",
+                        call -> call.getTargetOwner().isEquivalentTo(State.class)
+                                && (call.getTarget().getRawReturnType().isEquivalentTo(void.class)
+                                        || call.getName().matches("edit.*|publish"))))
+                .orShould()
+                .dependOnClassesThat()
+                .belongToAnyOf(Step.class)
+                .check(CORE);
     }
 
     @Test
@@ -152,7 +195,8 @@ class ArchitectureTest {
                         String name = type.getName().replaceFirst("\\$.*", "");
                         // A setting knows where its value is, and the settings what each may be: one concept in two
                         // files.
-                        return type.getPackageName().equals("io.whatnot.core.state")
+                        return Set.of("io.whatnot.core.state", RULES, COMMANDS, QUERIES, IMAGE)
+                                        .contains(type.getPackageName())
                                 ? SliceIdentifier.of(name.replaceFirst("Settings$", "Setting"))
                                 : SliceIdentifier.ignore();
                     }
@@ -171,7 +215,7 @@ class ArchitectureTest {
     @Test
     void familiesOfCommandsDontCallEachOther() {
         List<JavaClass> families = CORE.stream()
-                .filter(type -> type.getPackageName().equals("io.whatnot.core.state")
+                .filter(type -> type.getPackageName().equals(COMMANDS)
                         && type.getSimpleName().endsWith("Commands"))
                 .toList();
         assertThat(families).isNotEmpty();
@@ -192,29 +236,27 @@ class ArchitectureTest {
 
     @Test
     void thePartsOfTheEngineUseEachOtherInOneDirection() {
-        layeredArchitecture()
-                .consideringOnlyDependenciesInLayers()
-                .layer("Engine")
-                .definedBy(belongToAnyOf(Engine.class))
-                .layer("ingress")
-                .definedBy("io.whatnot.core.engine.ingress..")
-                .layer("watch")
-                .definedBy("io.whatnot.core.engine.watch..")
-                .layer("read")
-                .definedBy("io.whatnot.core.engine.read..")
-                .layer("leader")
-                .definedBy("io.whatnot.core.engine.leader..")
-                .whereLayer("Engine")
-                .mayNotBeAccessedByAnyLayer()
-                .whereLayer("ingress")
-                .mayOnlyBeAccessedByLayers("Engine")
-                .whereLayer("watch")
-                .mayOnlyBeAccessedByLayers("Engine")
-                .whereLayer("read")
-                .mayOnlyBeAccessedByLayers("Engine", "ingress", "watch")
-                .whereLayer("leader")
-                .mayOnlyBeAccessedByLayers("Engine", "ingress", "read")
-                .check(CORE);
+        Map<String, List<String>> below = Map.of(
+                "base", List.of(),
+                "waits", List.of(),
+                "observe", List.of("base"),
+                "leader", List.of("base", "observe"),
+                "read", List.of("base", "leader", "waits"),
+                "watch", List.of("base", "read"),
+                "ingress", List.of("base", "observe", "leader", "read"),
+                "keys", List.of("base", "ingress", "read"));
+        assertThat(CORE.getPackage("io.whatnot.core.engine").getSubpackages())
+                .extracting(JavaPackage::getRelativeName)
+                .containsExactlyInAnyOrderElementsOf(below.keySet());
+        below.forEach((part, used) -> noClasses()
+                .that()
+                .resideInAPackage("io.whatnot.core.engine." + part)
+                .should()
+                .dependOnClassesThat(resideInAPackage(ENGINE)
+                        .and(not(resideInAnyPackage(Stream.concat(Stream.of(part), used.stream())
+                                .map(each -> "io.whatnot.core.engine." + each)
+                                .toArray(String[]::new)))))
+                .check(CORE));
     }
 
     @Test

@@ -9,7 +9,7 @@ import io.whatnot.node.access.JsonWebTokens;
 import io.whatnot.node.access.RememberedUsers;
 import io.whatnot.node.config.NamedFiles;
 import io.whatnot.node.config.NodeConfig;
-import io.whatnot.node.raft.log.UsedFlag;
+import io.whatnot.node.members.fixed.folder.UsedFlag;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 /**
- * A node of a cluster. {@link io.whatnot.node.WhatnotNode} connects the engine to a JRaft log ({@code raft}) and to
- * gRPC clients ({@code rpc}), according to the configuration ({@code config}). {@link io.whatnot.node.NodeMain} runs it
- * as a program.
+ * A node of a cluster. {@link io.whatnot.node.WhatnotNode} connects the engine to a log ({@code members}, over {@code
+ * raft}) and to its clients ({@code port}), according to the configuration ({@code config}). {@link
+ * io.whatnot.node.NodeMain} runs it as a program.
  */
 @NullMarked
 @Internal

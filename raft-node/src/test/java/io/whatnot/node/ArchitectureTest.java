@@ -11,6 +11,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -19,29 +20,29 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.grpc.Status;
 import io.whatnot.core.annotation.Internal;
-import io.whatnot.core.engine.HeapBudget;
-import io.whatnot.core.engine.RecordKeeper;
-import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.engine.base.HeapBudget;
+import io.whatnot.core.engine.base.RecordKeeper;
+import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.Endpoints;
-import io.whatnot.node.raft.FatalError;
+import io.whatnot.node.members.elastic.seat.ElasticHost;
+import io.whatnot.node.members.elastic.seat.Generation;
+import io.whatnot.node.members.elastic.seat.Host;
+import io.whatnot.node.members.elastic.seat.InstanceCalls;
+import io.whatnot.node.members.elastic.seat.MemberId;
+import io.whatnot.node.members.elastic.seat.Membership;
+import io.whatnot.node.members.elastic.seat.Room;
+import io.whatnot.node.members.elastic.seat.Seat;
+import io.whatnot.node.members.elastic.seat.TemporaryFolder;
+import io.whatnot.node.members.fixed.RaftLog;
+import io.whatnot.node.members.fixed.folder.RaftLogOptions;
+import io.whatnot.node.members.fixed.folder.UsedFlag;
+import io.whatnot.node.members.fixed.recovery.UnsafeRecoveryTool;
 import io.whatnot.node.raft.NodeLog;
-import io.whatnot.node.raft.RaftLog;
-import io.whatnot.node.raft.RaftLogOptions;
-import io.whatnot.node.raft.RaftMember;
 import io.whatnot.node.raft.ReplicaOptions;
-import io.whatnot.node.raft.elastic.ElasticHost;
-import io.whatnot.node.raft.elastic.Generation;
-import io.whatnot.node.raft.elastic.Host;
-import io.whatnot.node.raft.elastic.InstanceCalls;
-import io.whatnot.node.raft.elastic.Lineup;
-import io.whatnot.node.raft.elastic.MemberId;
-import io.whatnot.node.raft.elastic.Room;
-import io.whatnot.node.raft.elastic.Seat;
-import io.whatnot.node.raft.elastic.TemporaryFolder;
+import io.whatnot.node.raft.base.FatalError;
+import io.whatnot.node.raft.base.RaftMember;
 import io.whatnot.node.raft.jraft.JRaftMessages;
-import io.whatnot.node.raft.log.UsedFlag;
-import io.whatnot.node.raft.recovery.UnsafeRecoveryTool;
 import io.whatnot.node.raft.v1.ElasticMessages;
 import java.util.Arrays;
 import java.util.List;
@@ -52,21 +53,27 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     private static final String NODE = "io.whatnot.node";
     private static final String RAFT = "io.whatnot.node.raft..";
+    private static final String FIXED = "io.whatnot.node.members.fixed..";
+    private static final String ELASTIC = "io.whatnot.node.members.elastic..";
+    /** The packages that make up the log. The decisions of an elastic instance are not among them. */
+    private static final String[] LOG = {RAFT, FIXED, "io.whatnot.node.members.elastic.seat.."};
+
+    private static final String PORTS = "io.whatnot.node.port..";
     private static final String TRANSPORT = "io.whatnot.node.raft.transport..";
-    private static final String RPC = "io.whatnot.node.rpc..";
-    private static final String HTTP = "io.whatnot.node.http..";
+    private static final String RPC = "io.whatnot.node.port.rpc..";
+    private static final String HTTP = "io.whatnot.node.port.http..";
     private static final String CONFIG = "io.whatnot.node.config..";
     private static final String NET = "io.whatnot.node.net..";
     private static final String[] ETCD_TRANSPORTS = {
-        "io.whatnot.node.etcd.connection",
-        "io.whatnot.node.etcd.grpc",
-        "io.whatnot.node.etcd.json",
-        "io.whatnot.node.etcd.port"
+        "io.whatnot.node.port.etcd.connection",
+        "io.whatnot.node.port.etcd.grpc",
+        "io.whatnot.node.port.etcd.json",
+        "io.whatnot.node.port.etcd.server"
     };
     private static final String JRAFT = "com.alipay..";
 
     /** What protoc writes. */
-    private static final String[] GENERATED = {"io.whatnot.node.raft.v1..", "io.whatnot.node.etcd.v3.."};
+    private static final String[] GENERATED = {"io.whatnot.node.raft.v1..", "io.whatnot.node.port.etcd.v3.."};
 
     /** What a node uses of its log. */
     private static final Class<?>[] SHOWN = {
@@ -81,7 +88,7 @@ class ArchitectureTest {
         InstanceCalls.class,
         MemberId.class,
         Generation.class,
-        Lineup.class,
+        Membership.class,
         RaftLog.class,
         RaftLogOptions.class,
         RaftMember.class,
@@ -100,7 +107,7 @@ class ArchitectureTest {
     void onlyTheLogKnowsJRaftAndRocksDB() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage(RAFT)
+                .resideOutsideOfPackages(LOG)
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(JRAFT, "org.rocksdb..")
@@ -108,39 +115,66 @@ class ArchitectureTest {
     }
 
     @Test
-    void thePartsOfTheLogUseEachOtherInOneDirection() {
+    void thePackagesFormNoCircle() {
+        slices().matching("io.whatnot.(**)").should().beFreeOfCycles().check(CLASSES);
+    }
+
+    @Test
+    void theKindsOfClusterKnowRaftButNotEachOther() {
+        slices().matching("io.whatnot.node.members.(*)..")
+                .should()
+                .notDependOnEachOther()
+                .check(CLASSES);
+        noClasses()
+                .that()
+                .resideInAPackage(RAFT)
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(FIXED, ELASTIC)
+                .check(CLASSES);
+    }
+
+    @Test
+    void thePartsOfAFixedClusterUseEachOtherInOneDirection() {
         layeredArchitecture()
                 .consideringOnlyDependenciesInLayers()
                 .layer("RaftLog")
-                .definedBy(belongToAnyOf(RaftLog.class))
-                .layer("elastic")
-                .definedBy("io.whatnot.node.raft.elastic..")
+                .definedBy("io.whatnot.node.members.fixed")
                 .layer("recovery")
-                .definedBy("io.whatnot.node.raft.recovery..")
-                .layer("membership")
-                .definedBy("io.whatnot.node.raft.membership..")
+                .definedBy("io.whatnot.node.members.fixed.recovery..")
+                .layer("changes")
+                .definedBy("io.whatnot.node.members.fixed.changes..")
                 .layer("gossip")
-                .definedBy("io.whatnot.node.raft.gossip..")
+                .definedBy("io.whatnot.node.members.fixed.gossip..")
+                .layer("folder")
+                .definedBy("io.whatnot.node.members.fixed.folder..")
                 .layer("jraft")
                 .definedBy("io.whatnot.node.raft.jraft..")
                 .layer("transport")
                 .definedBy(TRANSPORT)
-                .layer("log")
-                .definedBy("io.whatnot.node.raft.log..")
                 .whereLayer("RaftLog")
-                .mayNotBeAccessedByAnyLayer()
-                .whereLayer("elastic")
                 .mayNotBeAccessedByAnyLayer()
                 .whereLayer("recovery")
                 .mayOnlyBeAccessedByLayers("RaftLog")
-                .whereLayer("membership")
+                .whereLayer("changes")
                 .mayOnlyBeAccessedByLayers("RaftLog", "recovery")
                 .whereLayer("gossip")
                 .mayOnlyBeAccessedByLayers("RaftLog")
                 .whereLayer("jraft")
-                .mayOnlyBeAccessedByLayers("RaftLog", "elastic", "membership")
+                .mayOnlyBeAccessedByLayers("RaftLog", "changes")
                 .whereLayer("transport")
-                .mayOnlyBeAccessedByLayers("RaftLog", "recovery", "membership", "gossip", "jraft", "elastic")
+                .mayOnlyBeAccessedByLayers("RaftLog", "recovery", "changes", "gossip", "jraft")
+                .check(CLASSES);
+    }
+
+    @Test
+    void theStorageOfARaftLogKnowsNoOtherNodes() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("io.whatnot.node.raft.log", "io.whatnot.node.raft.base")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(TRANSPORT, "io.whatnot.node.raft.jraft..")
                 .check(CLASSES);
     }
 
@@ -148,9 +182,9 @@ class ArchitectureTest {
     void othersSeeOnlyWhatTheLogShowsThem() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage(RAFT)
+                .resideOutsideOfPackages(LOG)
                 .should()
-                .dependOnClassesThat(resideInAPackage(RAFT)
+                .dependOnClassesThat(resideInAnyPackage(LOG)
                         .and(not(belongToAnyOf(SHOWN)))
                         .and(not(belongToAnyOf(ElasticMessages.class))))
                 .check(CLASSES);
@@ -180,10 +214,10 @@ class ArchitectureTest {
     void onlyTheNodeItselfKnowsTheLog() {
         noClasses()
                 .that()
-                .resideInAnyPackage(RPC, HTTP, CONFIG)
+                .resideInAnyPackage(PORTS, CONFIG)
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage(RAFT)
+                .resideInAnyPackage(LOG)
                 .check(CLASSES);
     }
 
@@ -191,10 +225,10 @@ class ArchitectureTest {
     void theLogKnowsNeitherTheServerForClientsNorTheConfiguration() {
         noClasses()
                 .that()
-                .resideInAPackage(RAFT)
+                .resideInAnyPackage(LOG)
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(NODE, RPC, HTTP, CONFIG)
+                .resideInAnyPackage(NODE, PORTS, CONFIG)
                 .check(CLASSES);
     }
 
@@ -202,7 +236,7 @@ class ArchitectureTest {
     void ofTheEngineTheLogKnowsItsPortAlone() {
         noClasses()
                 .that()
-                .resideInAPackage(RAFT)
+                .resideInAnyPackage(LOG)
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(
                                 "io.whatnot.core.engine..", "io.whatnot.core.protocol..", "io.whatnot.core.model..")
@@ -249,7 +283,7 @@ class ArchitectureTest {
     void theMethodsOfEtcdKnowNoTransport() {
         noClasses()
                 .that()
-                .resideInAnyPackage("io.whatnot.node.etcd", "io.whatnot.node.etcd.call")
+                .resideInAnyPackage("io.whatnot.node.port.etcd", "io.whatnot.node.port.etcd.call")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(ETCD_TRANSPORTS)
@@ -332,7 +366,7 @@ class ArchitectureTest {
     void theRulesLookAtTheClassesThatThereAre() {
         assertThat(CLASSES.contain(RaftLog.class)).isTrue();
         assertThat(CLASSES.contain(WhatnotNode.class)).isTrue();
-        assertThat(Arrays.stream(new String[] {RAFT, RPC, HTTP, NET, CONFIG})
+        assertThat(Arrays.stream(new String[] {RAFT, FIXED, ELASTIC, RPC, HTTP, NET, CONFIG})
                         .allMatch(each -> CLASSES.stream().anyMatch(resideInAPackage(each))))
                 .isTrue();
     }

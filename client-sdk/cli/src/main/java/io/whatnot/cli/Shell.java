@@ -1,5 +1,9 @@
 package io.whatnot.cli;
 
+import io.whatnot.cli.command.Connection;
+import io.whatnot.cli.command.SharedClients;
+import io.whatnot.cli.io.Decoded;
+import io.whatnot.cli.io.Seconds;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.input.Inputs;
 import io.whatnot.core.input.LineReader;

@@ -1,5 +1,6 @@
 package io.whatnot.cli;
 
+import io.whatnot.cli.command.ConnectedCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import org.jline.terminal.Terminal;

@@ -2,7 +2,10 @@ package io.whatnot.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.cli.bench.StormCommand;
+import io.whatnot.cli.elements.WatchCommand;
 import io.whatnot.cli.etcd.Copy;
+import io.whatnot.cli.locks.TopCommand;
 import io.whatnot.client.Admin;
 import io.whatnot.client.NodeStatus;
 import io.whatnot.core.model.ElementView;
@@ -24,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** The components of these records are the keys of {@code --output json}, which users' scripts read. */
 final class JsonKeysTest {
-    /** What commands pass to {@link ConnectedCommand#isShownAsJson}, and the results inside a transaction. */
+    /** What commands pass to {@code ConnectedCommand.isShownAsJson}, and the results inside a transaction. */
     private static final List<Class<?>> SHOWN = List.of(
             Admin.Member.class,
             Admin.Restored.class,
@@ -54,7 +57,7 @@ final class JsonKeysTest {
             WatchCommand.Timed.class,
             WatchEvent.class);
 
-    /** {@link Json} writes these records as a number or a text. */
+    /** {@code Json} writes these records as a number or a text. */
     private static final Set<Class<?>> PLAIN = Set.of(LeaseId.class, Revision.class, Token.class);
 
     private static final String KEYS = """

@@ -8,6 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
+import io.whatnot.cli.command.InNamespace;
+import io.whatnot.cli.io.Decoded;
+import io.whatnot.cli.io.Json;
+import io.whatnot.cli.io.Progress;
+import io.whatnot.cli.io.Spool;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Outcome;

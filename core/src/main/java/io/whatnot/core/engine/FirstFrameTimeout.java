@@ -1,6 +1,7 @@
 package io.whatnot.core.engine;
 
-import io.whatnot.core.engine.Counters.Counter;
+import io.whatnot.core.engine.base.Counters;
+import io.whatnot.core.engine.base.Counters.Counter;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;

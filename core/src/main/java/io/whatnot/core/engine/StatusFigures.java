@@ -2,8 +2,8 @@ package io.whatnot.core.engine;
 
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.State;
-import io.whatnot.core.state.Trees;
 import io.whatnot.core.state.keys.KeySpace;
+import io.whatnot.core.state.rules.Trees;
 import io.whatnot.core.time.ProcessUsage;
 
 /** The figures of a node's status that come from its state and from its process. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param namespace the namespace of the element, sweep or key lease; otherwise empty
  * @param path the path of the element or sweep; otherwise null
  */
-record Deadline(
+public record Deadline(
         long atMillis,
         Kind kind,
         long session,
@@ -25,7 +25,7 @@ record Deadline(
      * Deadlines with the same time fire in this order. The end of a lease or recovery can still grant a waiting request
      * before it times out, and can keep a sweep from pruning an element.
      */
-    enum Kind {
+    public enum Kind {
         SESSION,
         LEASE,
         ELEMENT,
@@ -35,36 +35,36 @@ record Deadline(
         KEY_LEASE
     }
 
-    static Deadline ofSession(long atMillis, long session) {
+    public static Deadline ofSession(long atMillis, long session) {
         return new Deadline(atMillis, Kind.SESSION, session, 0, "", null);
     }
 
-    static Deadline ofLease(long atMillis, long session, long sequence) {
+    public static Deadline ofLease(long atMillis, long session, long sequence) {
         return new Deadline(atMillis, Kind.LEASE, session, sequence, "", null);
     }
 
-    static Deadline ofWait(long atMillis, long session, long sequence) {
+    public static Deadline ofWait(long atMillis, long session, long sequence) {
         return new Deadline(atMillis, Kind.WAIT, session, sequence, "", null);
     }
 
-    static Deadline ofElement(long atMillis, String namespace, AbsolutePath path) {
+    public static Deadline ofElement(long atMillis, String namespace, AbsolutePath path) {
         return new Deadline(atMillis, Kind.ELEMENT, 0, 0, namespace, path);
     }
 
-    static Deadline ofRecovery(long atMillis) {
+    public static Deadline ofRecovery(long atMillis) {
         return new Deadline(atMillis, Kind.RECOVERY, 0, 0, "", null);
     }
 
-    static Deadline ofSweep(long atMillis, String namespace, AbsolutePath path) {
+    public static Deadline ofSweep(long atMillis, String namespace, AbsolutePath path) {
         return new Deadline(atMillis, Kind.SWEEP, 0, 0, namespace, path);
     }
 
-    static Deadline ofKeyLease(long atMillis, String namespace, long lease) {
+    public static Deadline ofKeyLease(long atMillis, String namespace, long lease) {
         return new Deadline(atMillis, Kind.KEY_LEASE, 0, lease, namespace, null);
     }
 
     /** Whether firing takes a revision in any case. A sweep and a key lease take one only if they delete something. */
-    boolean takesRevision() {
+    public boolean takesRevision() {
         return kind != Kind.SWEEP && kind != Kind.KEY_LEASE;
     }
 

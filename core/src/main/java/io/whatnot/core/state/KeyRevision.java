@@ -32,7 +32,7 @@ public record KeyRevision(
     private static final long CHANGE_BYTES = 128;
 
     /** The estimated size of a change's event. */
-    static long bytes(KeyChange change) {
+    public static long bytes(KeyChange change) {
         return CHANGE_BYTES + change.key().size() + valueBytes(change.after()) + valueBytes(change.before());
     }
 

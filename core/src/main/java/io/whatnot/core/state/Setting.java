@@ -42,7 +42,7 @@ public enum Setting {
     }
 
     /** The setting of that name, or null if there is none at that feature level. */
-    static @Nullable Setting of(String text, int level) {
+    public static @Nullable Setting of(String text, int level) {
         return at(level).stream()
                 .filter(setting -> setting.text.equals(text))
                 .findFirst()
@@ -50,7 +50,7 @@ public enum Setting {
     }
 
     /** The settings that exist at the given feature level. */
-    static List<Setting> at(int level) {
+    public static List<Setting> at(int level) {
         return Arrays.stream(values())
                 .filter(setting -> level >= FeatureLevel.ofSetting(setting.text))
                 .toList();

@@ -36,7 +36,7 @@ public record Settings(
         boolean namespacesByUse,
         Rates rates,
         long keyHistoryBytesMax) {
-    static final long KEY_HISTORY_BYTES_DEFAULT = 32L << 20;
+    public static final long KEY_HISTORY_BYTES_DEFAULT = 32L << 20;
 
     /** The settings of a new cluster. */
     public static final Settings DEFAULT = new Settings(
@@ -74,7 +74,7 @@ public record Settings(
     }
 
     /** Returns a copy with the given values, which must be within their ranges. */
-    Settings with(Map<Setting, Long> values) {
+    public Settings with(Map<Setting, Long> values) {
         return new Settings(
                 (int) value(Setting.NAMESPACES_MAX, values),
                 (int) value(Setting.ELEMENTS_MAX, values),

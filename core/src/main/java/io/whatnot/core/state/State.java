@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The whole replicated state at one moment. Once {@link #publish published} it is immutable, and any thread may read
  * it. Call {@link #edit} to get a mutable copy.
+ *
+ * <p>Only the packages {@code commands}, {@code rules} and {@code image} may change a state or its fields.
  */
 public final class State {
     /** The estimated size of an entry in {@code reclaimed}. */
@@ -36,42 +38,42 @@ public final class State {
 
     private final Edit edit;
 
-    Elements elements;
-    Policies policies;
-    Locks locks;
-    Sessions sessions;
-    Access access;
-    Keys keys = Keys.NONE;
-    OrderedMap<Deadline, Boolean> deadlines;
+    public Elements elements;
+    public Policies policies;
+    public Locks locks;
+    public Sessions sessions;
+    public Access access;
+    public Keys keys = Keys.NONE;
+    public OrderedMap<Deadline, Boolean> deadlines;
     /** Deadlines that have passed but threw when they fired. */
-    OrderedMap<Deadline, Boolean> broken;
+    public OrderedMap<Deadline, Boolean> broken;
 
-    Settings settings;
+    public Settings settings;
     /** The feature level. 0, which counts as the first level, until bootstrap or an operator sets it. */
-    int foundedLevel;
+    public int foundedLevel;
 
-    long clusterId;
+    public long clusterId;
 
-    long timeMillis;
-    long revision;
-    long entries;
+    public long timeMillis;
+    public long revision;
+    public long entries;
 
     /** The epoch of the revision. */
-    long epoch;
+    public long epoch;
     /** When recovery ends, in cluster time; 0 if the cluster is not recovering. */
-    long recoveringUntilMillis;
+    public long recoveringUntilMillis;
 
-    /** These two are the {@link TtlBounds}. */
-    long longestTtlMillis;
+    /** These two are the {@code TtlBounds}. */
+    public long longestTtlMillis;
 
-    long sharedTtlMillis;
+    public long sharedTtlMillis;
     /** Each voter's latest rejoin after it lost its state. */
-    OrderedMap<String, Rejoined> rejoined;
+    public OrderedMap<String, Rejoined> rejoined;
     /**
      * Used during recovery. A lease maps to true if it was reclaimed, and to false if it has ended. Sequence 0 stands
      * for a session: true if it has reported all its leases, false if it has ended.
      */
-    OrderedMap<LeaseId, Boolean> reclaimed;
+    public OrderedMap<LeaseId, Boolean> reclaimed;
 
     /**
      * Records that a voter rejoined after it lost its state.
@@ -125,17 +127,17 @@ public final class State {
     }
 
     /** Returns the mutable state before the first entry. */
-    static State empty(Settings settings) {
+    public static State empty(Settings settings) {
         return new State(new Edit(), settings);
     }
 
     /** Returns a mutable copy. */
-    State edit() {
+    public State edit() {
         return new State(this, new Edit());
     }
 
     /** Makes this state immutable. */
-    State publish() {
+    public State publish() {
         edit.close();
         return this;
     }
@@ -193,7 +195,7 @@ public final class State {
         return isRecovering() && isOfEarlierEpoch(session) && reclaimed.get(new LeaseId(session, 0)) == null;
     }
 
-    boolean isOfEarlierEpoch(long session) {
+    public boolean isOfEarlierEpoch(long session) {
         return session <= Revision.startOf(epoch);
     }
 
@@ -266,7 +268,7 @@ public final class State {
     }
 
     /** Sets the feature level, and converts what the state holds to it. */
-    void setLevel(int level) {
+    public void setLevel(int level) {
         foundedLevel = level;
         if (level >= FeatureLevel.TWELFTH) {
             sessions.leaveOutTexts();
@@ -309,8 +311,7 @@ public final class State {
     }
 
     /** Refuses growth once the state has reached its size limit; null while there is room. */
-    @Nullable
-    Refused refuseGrowth() {
+    public @Nullable Refused refuseGrowth() {
         if (!isFull()) {
             return null;
         }
@@ -327,50 +328,50 @@ public final class State {
     }
 
     /** A client never counts on a lease beyond its session, so from level 12 on the ttl of a lease does not count. */
-    void noteLeaseTtl(long millis) {
+    public void noteLeaseTtl(long millis) {
         if (level() < FeatureLevel.TWELFTH) {
             noteTtl(millis);
         }
     }
 
     /** Records the ttl of a session, to track the longest ttl. */
-    void noteTtl(long millis) {
+    public void noteTtl(long millis) {
         longestTtlMillis = Math.max(longestTtlMillis, roundedUpTtl(millis));
     }
 
-    void noteRejoined(String voter, Rejoined where) {
+    public void noteRejoined(String voter, Rejoined where) {
         rejoined = rejoined.put(edit, voter, where);
     }
 
-    void forgetRejoined(String voter) {
+    public void forgetRejoined(String voter) {
         rejoined = rejoined.remove(edit, voter);
     }
 
-    void noteReclaimed(LeaseId id, boolean held) {
+    public void noteReclaimed(LeaseId id, boolean held) {
         reclaimed = reclaimed.put(edit, id, held);
     }
 
     /** Records activity at a path and, if {@code below}, in its subtree. Only in namespaces with pruning policies. */
-    void noteActivity(String namespace, AbsolutePath path, boolean below) {
+    public void noteActivity(String namespace, AbsolutePath path, boolean below) {
         if (!policies.in(namespace).isEmpty()) {
             elements.noteActivity(namespace, path, below, timeMillis);
         }
     }
 
     /** Records activity at the targets of a lease or waiting request. */
-    void noteActivity(String namespace, List<Target> targets) {
+    public void noteActivity(String namespace, List<Target> targets) {
         for (Target target : targets) {
             noteActivity(namespace, target.path(), target.scope() == Scope.PREFIX);
         }
     }
 
     /** Adds an empty key namespace, whose history begins at {@code oldestRevision}. */
-    void addKeys(String namespace, long oldestRevision, long compactedRevision) {
+    public void addKeys(String namespace, long oldestRevision, long compactedRevision) {
         keys = keys.with(new KeySpace(namespace, edit, oldestRevision, compactedRevision));
     }
 
     /** Returns a key namespace that exists, ready to be changed. An instance that was read earlier may be outdated then. */
-    KeySpace editKeys(String namespace) {
+    public KeySpace editKeys(String namespace) {
         KeySpace space = Objects.requireNonNull(keys.space(namespace));
         KeySpace owned = space.ownedBy(edit);
         if (owned != space) {
@@ -379,21 +380,21 @@ public final class State {
         return owned;
     }
 
-    void addDeadline(Deadline deadline) {
+    public void addDeadline(Deadline deadline) {
         deadlines = deadlines.put(edit, deadline, true);
     }
 
-    void removeDeadline(Deadline deadline) {
+    public void removeDeadline(Deadline deadline) {
         deadlines = deadlines.remove(edit, deadline);
         broken = broken.remove(edit, deadline);
     }
 
-    boolean isBroken(Deadline deadline) {
+    public boolean isBroken(Deadline deadline) {
         return broken.containsKey(deadline);
     }
 
     /** Sets aside a deadline that threw an exception, so that it is not retried forever. */
-    void breakDeadline(Deadline deadline) {
+    public void breakDeadline(Deadline deadline) {
         deadlines = deadlines.remove(edit, deadline);
         broken = broken.put(edit, deadline, true);
     }

@@ -18,10 +18,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The execution of one command or deadline: the state it changes, its revision and its output. */
-final class Step {
+public final class Step {
     private static final long EVENT_BYTES = 128;
 
-    final State state;
+    public final State state;
     private final Output output;
     private long revision;
     private int index;
@@ -33,26 +33,26 @@ final class Step {
     /** Most steps recall nothing, so the list is made when it is needed. */
     private @Nullable List<LeaseId> recalled;
 
-    Step(State state, Output output) {
+    public Step(State state, Output output) {
         this.state = state;
         this.output = output;
     }
 
     /** The output of an entry's steps so far. */
-    static final class Output {
-        final List<WatchEvent> events = new ArrayList<>();
-        final List<Applied.Push> pushes = new ArrayList<>();
-        final List<Applied.Dropped> dropped = new ArrayList<>();
-        final List<Applied.AccessChange> accessChanges = new ArrayList<>();
-        final List<Long> waitMillis = new ArrayList<>();
-        final List<Long> holdMillis = new ArrayList<>();
-        final List<QueueEvent> queueEvents = new ArrayList<>();
-        final List<KeyRevision> keyRevisions = new ArrayList<>();
+    public static final class Output {
+        public final List<WatchEvent> events = new ArrayList<>();
+        public final List<Applied.Push> pushes = new ArrayList<>();
+        public final List<Applied.Dropped> dropped = new ArrayList<>();
+        public final List<Applied.AccessChange> accessChanges = new ArrayList<>();
+        public final List<Long> waitMillis = new ArrayList<>();
+        public final List<Long> holdMillis = new ArrayList<>();
+        public final List<QueueEvent> queueEvents = new ArrayList<>();
+        public final List<KeyRevision> keyRevisions = new ArrayList<>();
         /** The number of elements that sweeps have visited. All sweeps of an entry share one budget. */
         int looks;
 
         /** A position in the output, for rollback. */
-        record Mark(
+        public record Mark(
                 int events,
                 int pushes,
                 int dropped,
@@ -62,7 +62,7 @@ final class Step {
                 int queueEvents,
                 int keyRevisions) {}
 
-        Mark mark() {
+        public Mark mark() {
             return new Mark(
                     events.size(),
                     pushes.size(),
@@ -74,7 +74,7 @@ final class Step {
                     keyRevisions.size());
         }
 
-        void revertTo(Mark mark) {
+        public void revertTo(Mark mark) {
             events.subList(mark.events, events.size()).clear();
             pushes.subList(mark.pushes, pushes.size()).clear();
             dropped.subList(mark.dropped, dropped.size()).clear();
@@ -86,12 +86,12 @@ final class Step {
         }
     }
 
-    long now() {
+    public long now() {
         return state.timeMillis;
     }
 
     /** The revision of this step. The first call allocates it. */
-    long revision() {
+    public long revision() {
         if (revision == 0) {
             revision = ++state.revision;
         }
@@ -99,32 +99,32 @@ final class Step {
     }
 
     /** The revision that this step takes, or would take. */
-    long nextRevision() {
+    public long nextRevision() {
         return revision == 0 ? state.revision + 1 : revision;
     }
 
     /** The number of events that this step has produced. */
-    int events() {
+    public int events() {
         return index;
     }
 
     /** The estimated size in bytes of this step's element events. */
-    long eventBytes() {
+    public long eventBytes() {
         return eventBytes;
     }
 
     /** Estimates the bytes of an event from its path and the length of its value or label. */
-    static long eventBytes(AbsolutePath path, int valueOrLabel) {
+    public static long eventBytes(AbsolutePath path, int valueOrLabel) {
         return EVENT_BYTES + path.length() + valueOrLabel;
     }
 
     /** Starts a tentative step on a copy of the state. The caller keeps it, or discards it with all its effects. */
-    Step attempt() {
+    public Step attempt() {
         return new Step(state.edit(), output);
     }
 
     /** Adopts the result of an attempt. */
-    void keep(Step attempt) {
+    public void keep(Step attempt) {
         state.goOnFrom(attempt.state.publish());
         revision = attempt.revision;
         index = attempt.index;
@@ -132,25 +132,25 @@ final class Step {
     }
 
     /** The current position in the output, to revert to if an attempt is discarded. */
-    Output.Mark mark() {
+    public Output.Mark mark() {
         return output.mark();
     }
 
     /** Discards the output of an attempt. */
-    void revertTo(Output.Mark mark) {
+    public void revertTo(Output.Mark mark) {
         output.revertTo(mark);
     }
 
     /** How many elements the sweeps of this entry have looked at so far. */
-    int looks() {
+    public int looks() {
         return output.looks;
     }
 
-    void looked(int more) {
+    public void looked(int more) {
         output.looks += more;
     }
 
-    void element(
+    public void element(
             String namespace,
             AbsolutePath path,
             Change change,
@@ -184,13 +184,13 @@ final class Step {
     }
 
     /** Sets the cause and the actor that watches of paths see for this step's changes of keys. */
-    void changesKeysFor(Cause cause, Actor actor) {
+    public void changesKeysFor(Cause cause, Actor actor) {
         keyCause = cause;
         keyActor = actor;
     }
 
     /** Reports the change of a key to the watches, and returns it. */
-    KeyChange key(String namespace, KeyChange change) {
+    public KeyChange key(String namespace, KeyChange change) {
         index++;
         eventBytes += KeyRevision.bytes(change);
         List<KeyRevision> all = output.keyRevisions;
@@ -209,7 +209,7 @@ final class Step {
     }
 
     /** Emits LOCKED or UNLOCKED events for a lease; for a claim, CLAIMED or RELEASED. */
-    void lock(Lease lease, Change locked, Cause cause, Actor actor) {
+    public void lock(Lease lease, Change locked, Cause cause, Actor actor) {
         Change claimed = locked == Change.LOCKED ? Change.CLAIMED : Change.RELEASED;
         Change change = lease.isClaim() ? claimed : locked;
         state.noteActivity(lease.namespace(), lease.targets());
@@ -233,24 +233,24 @@ final class Step {
     }
 
     /** Records the wait time of a request that is granted now. */
-    void waited(long sinceMillis) {
+    public void waited(long sinceMillis) {
         output.waitMillis.add(now() - sinceMillis);
     }
 
     /** Records the hold time of a lease that ends now. */
-    void held(long sinceMillis) {
+    public void held(long sinceMillis) {
         output.holdMillis.add(now() - sinceMillis);
     }
 
-    void queueEvent(QueueEvent event) {
+    public void queueEvent(QueueEvent event) {
         output.queueEvents.add(event);
     }
 
-    void push(LeaseId id, Result result) {
+    public void push(LeaseId id, Result result) {
         output.pushes.add(new Applied.Push(id, result));
     }
 
-    void recalled(LeaseId lease) {
+    public void recalled(LeaseId lease) {
         if (recalled == null) {
             recalled = new ArrayList<>();
         }
@@ -258,16 +258,16 @@ final class Step {
     }
 
     /** The cached leases that this step has recalled. */
-    List<LeaseId> recalled() {
+    public List<LeaseId> recalled() {
         return recalled == null ? List.of() : recalled;
     }
 
-    void dropped(String namespace) {
+    public void dropped(String namespace) {
         output.dropped.add(new Applied.Dropped(namespace, revision()));
     }
 
     /** Reports a change of users or roles. The attempt that made it was kept, so its data is already immutable. */
-    void accessChanged() {
+    public void accessChanged() {
         output.accessChanges.add(new Applied.AccessChange(revision(), state.access));
     }
 }

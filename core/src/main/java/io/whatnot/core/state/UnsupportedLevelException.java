@@ -13,7 +13,7 @@ public final class UnsupportedLevelException extends RuntimeException {
     }
 
     /** Creates an exception that names the required and the supported level. */
-    static UnsupportedLevelException of(String what, int level, int levelMax) {
+    public static UnsupportedLevelException of(String what, int level, int levelMax) {
         return new UnsupportedLevelException(what + " feature level " + level
                 + ", and the software of this node supports levels up to " + levelMax
                 + ": start the node with a version that supports level " + level);

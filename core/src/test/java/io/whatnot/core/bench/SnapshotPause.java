@@ -1,7 +1,7 @@
 package io.whatnot.core.bench;
 
-import io.whatnot.core.state.ImageWriter;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.image.ImageWriter;
 import io.whatnot.core.time.PacedOutputStream;
 import java.io.BufferedOutputStream;
 import java.io.OutputStream;

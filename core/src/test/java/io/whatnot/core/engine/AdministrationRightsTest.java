@@ -2,6 +2,7 @@ package io.whatnot.core.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.core.engine.base.DirectLog;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.ClusterCommand;

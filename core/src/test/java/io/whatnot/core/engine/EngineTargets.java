@@ -3,6 +3,7 @@ package io.whatnot.core.engine;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.whatnot.core.engine.base.DirectLog;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Secret;
@@ -227,7 +228,7 @@ public final class EngineTargets {
     }
 
     /** There are no other nodes. */
-    static final class Nowhere implements Wire {
+    public static final class Nowhere implements Wire {
         @Override
         public FrameStream<V1.ControlFrame> control(String endpoint, FrameListener<V1.ControlReply> listener) {
             throw new AssertionError("nobody is to be connected to");

@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
+import io.whatnot.core.engine.base.DirectLog;
 import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Request;

@@ -2,7 +2,8 @@ package io.whatnot.core.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whatnot.core.engine.Counters.Counter;
+import io.whatnot.core.engine.base.Counters;
+import io.whatnot.core.engine.base.Counters.Counter;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.StreamFailure;
 import java.util.ArrayList;

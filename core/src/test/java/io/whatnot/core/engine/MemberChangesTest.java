@@ -2,8 +2,8 @@ package io.whatnot.core.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whatnot.core.engine.ReplicatedLog.MemberChange;
-import io.whatnot.core.engine.ReplicatedLog.MemberOutcome;
+import io.whatnot.core.engine.base.ReplicatedLog.MemberChange;
+import io.whatnot.core.engine.base.ReplicatedLog.MemberOutcome;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.AdminCommand.MemberAction;
 import io.whatnot.core.model.ErrorCode;

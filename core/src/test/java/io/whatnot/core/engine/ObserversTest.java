@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.whatnot.core.engine.base.DirectLog;
+import io.whatnot.core.engine.observe.ObserverFault;
 import io.whatnot.core.engine.watch.WatchClient;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Command;

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.TextFormat;
+import io.whatnot.core.engine.base.DirectLog;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.FrameListener;
 import java.io.IOException;

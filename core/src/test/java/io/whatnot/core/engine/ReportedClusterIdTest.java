@@ -2,6 +2,7 @@ package io.whatnot.core.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.core.engine.base.DirectLog;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.FrameListener;
 import java.util.ArrayList;

@@ -2,6 +2,8 @@ package io.whatnot.core.engine;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.whatnot.core.engine.base.RecordKeeper;
+import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.protocol.log.V1Log;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.whatnot.core.engine;
 
+import io.whatnot.core.engine.base.Answer;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result;
 import java.util.List;

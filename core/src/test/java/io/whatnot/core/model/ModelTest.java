@@ -3,11 +3,11 @@ package io.whatnot.core.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.state.Applied;
-import io.whatnot.core.state.ImageReader;
-import io.whatnot.core.state.ImageWriter;
-import io.whatnot.core.state.NamespaceStateMachine;
-import io.whatnot.core.state.Queries;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
+import io.whatnot.core.state.image.ImageReader;
+import io.whatnot.core.state.image.ImageWriter;
+import io.whatnot.core.state.queries.Queries;
 import io.whatnot.core.testing.Comparison;
 import io.whatnot.core.testing.EventReplay;
 import io.whatnot.core.testing.Invariants;

@@ -20,6 +20,8 @@ import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Detail;
 import io.whatnot.core.model.Target;
+import io.whatnot.core.state.rules.Leases;
+import io.whatnot.core.state.rules.SessionRules;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -12,6 +12,7 @@ import io.whatnot.core.model.Secret;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

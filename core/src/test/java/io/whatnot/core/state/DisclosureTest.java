@@ -2,9 +2,9 @@ package io.whatnot.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.engine.ScriptedLog;
 import io.whatnot.core.engine.VirtualScheduler;
+import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.engine.leader.MemoryLimit;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.Command;
@@ -20,6 +20,7 @@ import io.whatnot.core.model.Right;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Transaction;
 import io.whatnot.core.model.Transaction.Compare;
+import io.whatnot.core.state.queries.Disclosure;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;

@@ -27,6 +27,7 @@ import io.whatnot.core.model.Transaction;
 import io.whatnot.core.model.Transaction.Compare;
 import io.whatnot.core.model.Transaction.Operation;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.state.rules.Views;
 import io.whatnot.core.testing.Seeds;
 import io.whatnot.core.testing.Steps;
 import io.whatnot.core.testing.TestSize;

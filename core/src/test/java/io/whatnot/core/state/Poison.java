@@ -14,6 +14,7 @@ import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.model.TokenKey;
 import io.whatnot.core.model.User;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.state.map.OrderedMap;
 import io.whatnot.core.state.session.Session;
 import java.util.List;

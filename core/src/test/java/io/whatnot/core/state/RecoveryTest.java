@@ -22,6 +22,8 @@ import io.whatnot.core.model.Result.Detail;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.model.SessionCommand;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
+import io.whatnot.core.state.queries.Outcomes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.whatnot.core.protocol.EntryCodec;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
+import io.whatnot.core.state.image.ImageReader;
+import io.whatnot.core.state.image.ImageWriter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -13,6 +13,7 @@ import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.SessionCommand;
+import io.whatnot.core.state.queries.Queries;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

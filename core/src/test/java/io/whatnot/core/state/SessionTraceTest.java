@@ -17,6 +17,7 @@ import io.whatnot.core.model.PoolCommand;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Target;
+import io.whatnot.core.state.queries.Queries;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

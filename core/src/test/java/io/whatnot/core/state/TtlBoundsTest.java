@@ -5,7 +5,7 @@ import static io.whatnot.core.state.Answers.done;
 import static io.whatnot.core.state.Answers.granted;
 import static io.whatnot.core.state.Answers.refused;
 import static io.whatnot.core.state.Answers.written;
-import static io.whatnot.core.state.TtlBounds.USUAL_MILLIS;
+import static io.whatnot.core.state.rules.TtlBounds.USUAL_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.model.AdminCommand;
@@ -15,6 +15,7 @@ import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
+import io.whatnot.core.state.rules.TtlBounds;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

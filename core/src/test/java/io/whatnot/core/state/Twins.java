@@ -10,6 +10,7 @@ import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.state.access.Rights;
 import io.whatnot.core.state.lock.Pools;
+import io.whatnot.core.state.queries.Disclosure;
 import io.whatnot.core.state.tree.Element;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * Two clusters with the same users and sessions, and what the user "ann" may know of each. This is worked out from the
- * user's rights at each path of a small tree, without {@link Viewer}.
+ * user's rights at each path of a small tree, without {@code Viewer}.
  */
 final class Twins {
     static final List<String> NAMESPACES = List.of("n", "m", "h");

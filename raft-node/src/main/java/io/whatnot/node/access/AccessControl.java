@@ -1,7 +1,7 @@
 package io.whatnot.node.access;
 
-import io.whatnot.core.engine.AuditTrail;
 import io.whatnot.core.engine.Engine;
+import io.whatnot.core.engine.observe.AuditTrail;
 import io.whatnot.core.model.AuditRecord;
 import io.whatnot.node.config.NodeConfig;
 import java.io.IOException;

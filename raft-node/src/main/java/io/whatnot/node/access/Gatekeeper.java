@@ -1,8 +1,8 @@
 package io.whatnot.node.access;
 
-import io.whatnot.core.engine.AuditQuota;
-import io.whatnot.core.engine.AuditTrail;
 import io.whatnot.core.engine.Engine;
+import io.whatnot.core.engine.observe.AuditQuota;
+import io.whatnot.core.engine.observe.AuditTrail;
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.model.ErrorCode;

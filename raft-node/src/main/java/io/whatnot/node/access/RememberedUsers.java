@@ -1,8 +1,8 @@
 package io.whatnot.node.access;
 
 import com.google.protobuf.ByteString;
-import io.whatnot.core.engine.AccessMemory;
-import io.whatnot.core.engine.UserList;
+import io.whatnot.core.engine.base.AccessMemory;
+import io.whatnot.core.engine.base.UserList;
 import io.whatnot.core.input.Secrets;
 import io.whatnot.core.model.PasswordHash;
 import io.whatnot.core.model.Permission;

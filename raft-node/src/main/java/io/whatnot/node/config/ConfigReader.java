@@ -1,6 +1,6 @@
 package io.whatnot.node.config;
 
-import io.whatnot.core.engine.HeapBudget;
+import io.whatnot.core.engine.base.HeapBudget;
 import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.node.config.NodeConfig.Member;

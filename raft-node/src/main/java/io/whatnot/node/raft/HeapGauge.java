@@ -1,6 +1,6 @@
 package io.whatnot.node.raft;
 
-import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.engine.base.ReplicatedLog;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
@@ -47,7 +47,7 @@ public final class HeapGauge {
     private long pauseNanos = PAUSE_NANOS_MIN;
 
     /** @param logBytes the maximum heap size of the log; 0 if the log is on disk */
-    HeapGauge(long logBytes, boolean ownsHeap, LongSupplier stateBytes) {
+    public HeapGauge(long logBytes, boolean ownsHeap, LongSupplier stateBytes) {
         this(
                 logBytes,
                 ownsHeap,

@@ -5,8 +5,8 @@ import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
-import io.whatnot.core.engine.ReplicatedLog.Memory;
-import io.whatnot.core.engine.ReplicatedLog.NodeLevel;
+import io.whatnot.core.engine.base.ReplicatedLog.Memory;
+import io.whatnot.core.engine.base.ReplicatedLog.NodeLevel;
 import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.v1.RaftMessages.LevelRequest;
 import io.whatnot.node.raft.v1.RaftMessages.LevelResponse;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Exchanges supported feature levels, memory sizes and stored ttls with other nodes. It queries all members, including learners.
  * Until members are known, it queries the nodes in the settings.
  */
-final class NodeLevels implements RpcProcessor<LevelRequest> {
+public final class NodeLevels implements RpcProcessor<LevelRequest> {
     private static final long ANSWER_MILLIS = 1_000;
     private static final int TIMES = 4;
     private static final long PAUSE_MILLIS = 200;
@@ -36,7 +36,7 @@ final class NodeLevels implements RpcProcessor<LevelRequest> {
     private final RaftRpcClient client;
     private final Supplier<UsersOfNode> users;
 
-    NodeLevels(
+    public NodeLevels(
             String name,
             int levelMax,
             HeapGauge heap,

@@ -1,6 +1,7 @@
 package io.whatnot.node.raft;
 
-import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.engine.base.ReplicatedLog;
+import io.whatnot.node.raft.base.RaftMember;
 import java.util.List;
 import java.util.Map;
 

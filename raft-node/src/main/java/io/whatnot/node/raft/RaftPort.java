@@ -45,7 +45,7 @@ public final class RaftPort implements AutoCloseable {
     }
 
     /** Keeps away the nodes of other clusters and of the first release. Call before any other method. */
-    void restrict(LongSupplier clusterId, FirstReleaseGuard guard) {
+    public void restrict(LongSupplier clusterId, FirstReleaseGuard guard) {
         this.clusterId = clusterId;
         this.guard = guard;
         server.refuseOtherClusters(clusterId);

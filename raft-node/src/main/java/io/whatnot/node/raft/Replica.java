@@ -7,9 +7,11 @@ import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.state.State;
 import io.whatnot.core.time.Scheduler;
+import io.whatnot.node.raft.base.FatalError;
+import io.whatnot.node.raft.base.Threads;
 import io.whatnot.node.raft.jraft.EarlyElection;
 import io.whatnot.node.raft.jraft.JRaftFollower;
 import io.whatnot.node.raft.jraft.JRaftNodes;
@@ -304,7 +306,7 @@ public final class Replica implements AutoCloseable {
      * Whether a heartbeat is unlikely to wait in JRaft. It may wait if the log is on disk, if a term or a vote must be
      * saved, or if the apply thread is far behind. A write that starts just after this check can still delay it.
      */
-    boolean isQuick(AppendEntriesRequest heartbeat) {
+    public boolean isQuick(AppendEntriesRequest heartbeat) {
         LogStateMachine fsm = machine;
         return !store.isOnDisk()
                 && !store.isWritingMetadata()

@@ -6,9 +6,10 @@ import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.google.protobuf.ByteString;
-import io.whatnot.core.state.ImageWriter;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.image.ImageWriter;
 import io.whatnot.core.time.PacedOutputStream;
+import io.whatnot.node.raft.base.FatalError;
 import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.v1.RaftMessages.DigestNotice;
 import io.whatnot.node.raft.v1.RaftMessages.DigestReceipt;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * <p>A digest costs as much as writing a snapshot, and runs on the snapshot thread. It is skipped if the previous
  * digest is still being computed, and while the state has {@link RestoredTexts}.
  */
-final class ReplicaDigests implements RpcProcessor<DigestNotice> {
+public final class ReplicaDigests implements RpcProcessor<DigestNotice> {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaDigests.class);
 
     /** The number of recent digests kept for each node. */
@@ -45,7 +46,7 @@ final class ReplicaDigests implements RpcProcessor<DigestNotice> {
     private static final long ANSWER_MILLIS = 5_000;
 
     /** Sends a digest to the other nodes. */
-    interface Others {
+    public interface Others {
         void tell(DigestNotice notice);
     }
 
@@ -82,7 +83,7 @@ final class ReplicaDigests implements RpcProcessor<DigestNotice> {
      * @param executor computes the digests
      * @param maySleep whether there is time to let other threads run; see {@link PacedOutputStream}
      */
-    ReplicaDigests(
+    public ReplicaDigests(
             String self,
             Supplier<List<String>> members,
             long every,

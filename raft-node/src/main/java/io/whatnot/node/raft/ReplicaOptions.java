@@ -1,5 +1,5 @@
 package io.whatnot.node.raft;
-/** The settings of a replica, wherever it keeps its data. {@link RaftLogOptions} describes them. */
+/** The settings of a replica, wherever it keeps its data. {@code RaftLogOptions} describes them. */
 public record ReplicaOptions(
         int electionTimeoutMillis,
         int electionDelayMillisMax,

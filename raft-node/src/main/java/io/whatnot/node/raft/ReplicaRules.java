@@ -1,10 +1,10 @@
 package io.whatnot.node.raft;
 
-import io.whatnot.node.raft.log.Voters;
 import com.alipay.sofa.jraft.Node;
-import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.state.State;
 import io.whatnot.node.raft.jraft.Voter;
+import io.whatnot.node.raft.log.Voters;
 import io.whatnot.node.raft.transport.PeerIds;
 import io.whatnot.node.raft.transport.VoteInterceptor;
 import java.util.List;

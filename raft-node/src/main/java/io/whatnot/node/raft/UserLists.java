@@ -2,8 +2,8 @@ package io.whatnot.node.raft;
 
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
-import io.whatnot.core.engine.ReplicatedLog;
-import io.whatnot.core.engine.ReplicatedLog.StoredUsers;
+import io.whatnot.core.engine.base.ReplicatedLog;
+import io.whatnot.core.engine.base.ReplicatedLog.StoredUsers;
 import io.whatnot.node.raft.transport.PeerIds;
 import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.v1.RaftMessages.LevelRequest;

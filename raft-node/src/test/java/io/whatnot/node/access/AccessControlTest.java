@@ -3,8 +3,8 @@ package io.whatnot.node.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.whatnot.core.engine.DirectLog;
 import io.whatnot.core.engine.Engine;
+import io.whatnot.core.engine.base.DirectLog;
 import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.node.config.ConfigReader;

@@ -2,8 +2,8 @@ package io.whatnot.node.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whatnot.core.engine.DirectLog;
 import io.whatnot.core.engine.Engine;
+import io.whatnot.core.engine.base.DirectLog;
 import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.core.wire.Origin;

@@ -2,7 +2,7 @@ package io.whatnot.node.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whatnot.core.engine.UserList;
+import io.whatnot.core.engine.base.UserList;
 import io.whatnot.core.model.PasswordHash;
 import io.whatnot.core.model.Permission;
 import io.whatnot.core.model.Revision;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** A voter in term 0 that knows no others, and leaves all to Raft. */
-final class PlainVoter implements Voter {
+public final class PlainVoter implements Voter {
     @Override
     public long term() {
         return 0;

@@ -14,7 +14,7 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
 import io.whatnot.client.SubtreeCache;
 import io.whatnot.core.engine.Engine;
-import io.whatnot.core.engine.ReplicatedLog.SessionKey;
+import io.whatnot.core.engine.base.ReplicatedLog.SessionKey;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
@@ -25,13 +25,13 @@ import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.node.config.InstanceSettings;
 import io.whatnot.node.config.NodeConfig;
+import io.whatnot.node.members.elastic.seat.Generation;
+import io.whatnot.node.members.elastic.seat.MemberId;
+import io.whatnot.node.members.elastic.seat.Membership;
+import io.whatnot.node.members.elastic.seat.Seat;
+import io.whatnot.node.members.elastic.seat.Seat.Change;
 import io.whatnot.node.net.NodeTransport;
 import io.whatnot.node.raft.RaftPort;
-import io.whatnot.node.raft.elastic.Generation;
-import io.whatnot.node.raft.elastic.Lineup;
-import io.whatnot.node.raft.elastic.MemberId;
-import io.whatnot.node.raft.elastic.Seat;
-import io.whatnot.node.raft.elastic.Seat.Change;
 import io.whatnot.node.raft.v1.ElasticMessages.InstanceRequest;
 import io.whatnot.node.raft.v1.ElasticMessages.InstanceResponse;
 import java.io.IOException;
@@ -120,8 +120,10 @@ final class SeatTest {
         Place add(Change change, Place other, Generation generation) throws Exception {
             other.seat.follow(generation);
             change(change, other.id);
-            soon().until(() -> other.seat.status().lineup().equals(seat.status().lineup())
-                    && other.seat.status().appliedIndex() == seat.status().appliedIndex());
+            soon().until(() ->
+                    other.seat.status().membership().equals(seat.status().membership())
+                            && other.seat.status().appliedIndex()
+                                    == seat.status().appliedIndex());
             return other;
         }
 
@@ -317,7 +319,7 @@ final class SeatTest {
         first.close();
         plain.seat.pointTo(CLUSTER_ID, second.id, List.of(second.id));
 
-        assertThat(second.seat.status().lineup()).isEqualTo(new Lineup(Set.of(second.id), Set.of(), Set.of()));
+        assertThat(second.seat.status().membership()).isEqualTo(new Membership(Set.of(second.id), Set.of(), Set.of()));
         app.put("/config/a", Value.of("new"));
         soon().until(() -> "new".equals(cache.contents().values().get("/config/a")));
         assertThat(lock.isHeld()).isTrue();
@@ -340,7 +342,7 @@ final class SeatTest {
                 .hasMessageContaining("catch up");
 
         one.add(Change.ADD_VOTER, three, FIRST);
-        assertThat(one.seat.status().lineup().voters()).containsExactlyInAnyOrder(one.id, two.id, gone, three.id);
+        assertThat(one.seat.status().membership().voters()).containsExactlyInAnyOrder(one.id, two.id, gone, three.id);
         one.change(Change.REMOVE_VOTER, gone);
         one.connect().admin().transferLeadership(two.endpoint);
         soon().until(() -> two.seat.status().serves());

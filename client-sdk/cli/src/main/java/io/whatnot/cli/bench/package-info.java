@@ -1,4 +1,4 @@
-/** What the benchmarks of the command line do and how they are measured; the commands themselves are outside. */
+/** The benchmarks of the command line: what they do, and how they are measured. */
 @NullMarked
 @Internal
 package io.whatnot.cli.bench;

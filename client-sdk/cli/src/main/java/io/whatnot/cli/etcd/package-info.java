@@ -1,4 +1,4 @@
-/** Copies the keys of a running etcd, over etcd's JSON API on both sides. The command and its options are outside. */
+/** Copies the keys of a running etcd, over etcd's JSON API on both sides. */
 @NullMarked
 @Internal
 package io.whatnot.cli.etcd;

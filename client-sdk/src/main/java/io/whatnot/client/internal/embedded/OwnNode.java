@@ -8,7 +8,7 @@ import io.whatnot.core.embedded.EmbeddedNode;
 import io.whatnot.core.embedded.NodeStarter;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.protocol.v1.V1;
-import io.whatnot.core.state.TtlBounds;
+import io.whatnot.core.state.rules.TtlBounds;
 import io.whatnot.core.wire.Wire;
 import java.io.IOException;
 import java.io.UncheckedIOException;

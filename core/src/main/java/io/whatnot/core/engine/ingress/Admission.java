@@ -1,6 +1,6 @@
 package io.whatnot.core.engine.ingress;
 
-import io.whatnot.core.engine.Answer;
+import io.whatnot.core.engine.base.Answer;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Request;

@@ -1,7 +1,7 @@
 package io.whatnot.core.engine.ingress;
 
-import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 

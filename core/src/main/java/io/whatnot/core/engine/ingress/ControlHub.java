@@ -1,10 +1,10 @@
 package io.whatnot.core.engine.ingress;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.whatnot.core.engine.Answer;
-import io.whatnot.core.engine.Counters;
-import io.whatnot.core.engine.Counters.Counter;
-import io.whatnot.core.engine.Greeting;
+import io.whatnot.core.engine.base.Answer;
+import io.whatnot.core.engine.base.Counters;
+import io.whatnot.core.engine.base.Counters.Counter;
+import io.whatnot.core.engine.base.Greeting;
 import io.whatnot.core.engine.leader.DecodedRequest;
 import io.whatnot.core.engine.read.CatchUp;
 import io.whatnot.core.engine.read.Reader;
@@ -20,10 +20,10 @@ import io.whatnot.core.protocol.CommonCodec;
 import io.whatnot.core.protocol.QueryCodec;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.Applied;
-import io.whatnot.core.state.Disclosure;
-import io.whatnot.core.state.NamespaceStateMachine;
-import io.whatnot.core.state.Outcomes;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
+import io.whatnot.core.state.queries.Disclosure;
+import io.whatnot.core.state.queries.Outcomes;
 import io.whatnot.core.state.session.Session;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.FrameListener;

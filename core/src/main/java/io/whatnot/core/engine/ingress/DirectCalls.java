@@ -1,10 +1,10 @@
 package io.whatnot.core.engine.ingress;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.whatnot.core.engine.Answer;
-import io.whatnot.core.engine.Counters;
-import io.whatnot.core.engine.Counters.Counter;
-import io.whatnot.core.engine.Greeting;
+import io.whatnot.core.engine.base.Answer;
+import io.whatnot.core.engine.base.Counters;
+import io.whatnot.core.engine.base.Counters.Counter;
+import io.whatnot.core.engine.base.Greeting;
 import io.whatnot.core.engine.leader.DecodedRequest;
 import io.whatnot.core.engine.read.CatchUp;
 import io.whatnot.core.engine.read.Reader;

@@ -1,10 +1,10 @@
 package io.whatnot.core.engine.ingress;
 
 import com.google.protobuf.ByteString;
-import io.whatnot.core.engine.Answer;
-import io.whatnot.core.engine.Counters;
-import io.whatnot.core.engine.Counters.Counter;
-import io.whatnot.core.engine.HeapBudget;
+import io.whatnot.core.engine.base.Answer;
+import io.whatnot.core.engine.base.Counters;
+import io.whatnot.core.engine.base.Counters.Counter;
+import io.whatnot.core.engine.base.HeapBudget;
 import io.whatnot.core.engine.leader.DecodedRequest;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result;
@@ -12,8 +12,8 @@ import io.whatnot.core.model.Revision;
 import io.whatnot.core.protocol.CommonCodec;
 import io.whatnot.core.protocol.ResultCodec;
 import io.whatnot.core.protocol.v1.V1;
-import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.state.session.Session;
 import io.whatnot.core.wire.ClusterId;
 import io.whatnot.core.wire.FrameListener;

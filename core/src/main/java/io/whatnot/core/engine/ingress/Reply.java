@@ -1,7 +1,7 @@
 package io.whatnot.core.engine.ingress;
 
-import io.whatnot.core.engine.Answer;
-import io.whatnot.core.engine.RecoveryProgress;
+import io.whatnot.core.engine.base.Answer;
+import io.whatnot.core.engine.observe.RecoveryProgress;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.protocol.KeyResultCodec;
 import io.whatnot.core.protocol.ResultCodec;

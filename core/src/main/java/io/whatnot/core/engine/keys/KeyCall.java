@@ -2,7 +2,7 @@ package io.whatnot.core.engine.keys;
 
 import static io.whatnot.core.engine.keys.KeyService.NO_LEADER;
 
-import io.whatnot.core.engine.Answer;
+import io.whatnot.core.engine.base.Answer;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Result;

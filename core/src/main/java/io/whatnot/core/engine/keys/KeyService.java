@@ -1,7 +1,7 @@
 package io.whatnot.core.engine.keys;
 
-import io.whatnot.core.engine.Answer;
-import io.whatnot.core.engine.HeapBudget;
+import io.whatnot.core.engine.base.Answer;
+import io.whatnot.core.engine.base.HeapBudget;
 import io.whatnot.core.engine.ingress.DirectCalls;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.KeyCommand;
@@ -10,9 +10,9 @@ import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.state.Applied;
-import io.whatnot.core.state.KeyQueries;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.keys.KeySpace;
+import io.whatnot.core.state.queries.KeyQueries;
 import io.whatnot.core.time.Scheduler;
 import java.util.List;
 import java.util.concurrent.Executor;

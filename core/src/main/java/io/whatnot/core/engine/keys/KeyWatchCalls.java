@@ -3,9 +3,9 @@ package io.whatnot.core.engine.keys;
 import io.whatnot.core.engine.keys.KeyWatchSink.Rejection;
 import io.whatnot.core.model.KeyRange;
 import io.whatnot.core.model.Right;
-import io.whatnot.core.state.KeyRights;
 import io.whatnot.core.state.access.Access;
 import io.whatnot.core.state.keys.KeyHistory;
+import io.whatnot.core.state.rules.KeyRights;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.whatnot.core.engine.keys;
 
-import io.whatnot.core.engine.Greeting;
-import io.whatnot.core.engine.SerialExecutor;
+import io.whatnot.core.engine.base.Greeting;
+import io.whatnot.core.engine.base.SerialExecutor;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.KeyChange;

@@ -1,6 +1,6 @@
 package io.whatnot.core.engine.keys;
 
-import io.whatnot.core.engine.Answer;
+import io.whatnot.core.engine.base.Answer;
 import io.whatnot.core.engine.ingress.DirectCalls;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;

@@ -1,15 +1,15 @@
 package io.whatnot.core.engine.leader;
 
-import io.whatnot.core.engine.AccessGate;
-import io.whatnot.core.engine.AccessMemory;
-import io.whatnot.core.engine.ReplicatedLog;
-import io.whatnot.core.engine.UserList;
+import io.whatnot.core.engine.base.AccessGate;
+import io.whatnot.core.engine.base.AccessMemory;
+import io.whatnot.core.engine.base.ReplicatedLog;
+import io.whatnot.core.engine.base.UserList;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.User;
 import io.whatnot.core.protocol.RequestCodec;
-import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.time.Scheduler;
 import java.util.List;
 import java.util.TreeSet;

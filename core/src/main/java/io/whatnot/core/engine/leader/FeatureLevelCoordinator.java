@@ -1,9 +1,9 @@
 package io.whatnot.core.engine.leader;
 
-import io.whatnot.core.engine.Answer;
-import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.engine.base.Answer;
+import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.model.ErrorCode;
-import io.whatnot.core.state.NamespaceStateMachine;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.time.Scheduler;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.whatnot.core.engine.leader;
 
 import com.google.protobuf.ByteString;
-import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Request;
@@ -9,8 +9,8 @@ import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.protocol.EntryCodec;
 import io.whatnot.core.protocol.RequestCodec;
-import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.time.Scheduler;
 import java.util.List;
 import java.util.function.LongConsumer;

@@ -1,8 +1,8 @@
 package io.whatnot.core.engine.leader;
 
-import io.whatnot.core.engine.ReplicatedLog;
-import io.whatnot.core.engine.ReplicatedLog.Memory;
-import io.whatnot.core.engine.ReplicatedLog.NodeLevel;
+import io.whatnot.core.engine.base.ReplicatedLog;
+import io.whatnot.core.engine.base.ReplicatedLog.Memory;
+import io.whatnot.core.engine.base.ReplicatedLog.NodeLevel;
 import io.whatnot.core.model.AccessCommand;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.Command;
@@ -19,8 +19,8 @@ import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.model.Transaction;
 import io.whatnot.core.state.State;
-import io.whatnot.core.state.Trees;
-import io.whatnot.core.state.Viewer;
+import io.whatnot.core.state.rules.Trees;
+import io.whatnot.core.state.rules.Viewer;
 import io.whatnot.core.state.tree.Element;
 import io.whatnot.core.time.Scheduler;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.whatnot.core.engine.leader;
 
 import com.google.protobuf.ByteString;
-import io.whatnot.core.engine.Answer;
-import io.whatnot.core.engine.HeapBudget;
-import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.engine.base.Answer;
+import io.whatnot.core.engine.base.HeapBudget;
+import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Request;

@@ -1,9 +1,9 @@
 package io.whatnot.core.engine.leader;
 
-import io.whatnot.core.engine.RecordKeeper;
-import io.whatnot.core.state.NamespaceStateMachine;
+import io.whatnot.core.engine.base.RecordKeeper;
 import io.whatnot.core.state.State;
-import io.whatnot.core.state.TtlBounds;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
+import io.whatnot.core.state.rules.TtlBounds;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 

@@ -1,8 +1,8 @@
 package io.whatnot.core.engine.leader;
 
-import io.whatnot.core.engine.ReplicatedLog;
-import io.whatnot.core.state.NamespaceStateMachine;
+import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.time.Scheduler;
 import java.util.concurrent.atomic.AtomicBoolean;
 

@@ -1,9 +1,9 @@
 package io.whatnot.core.engine.leader;
 
-import io.whatnot.core.engine.Answer;
-import io.whatnot.core.engine.RecordKeeper;
-import io.whatnot.core.engine.ReplicatedLog;
-import io.whatnot.core.engine.ReplicatedLog.NodeLevel;
+import io.whatnot.core.engine.base.Answer;
+import io.whatnot.core.engine.base.RecordKeeper;
+import io.whatnot.core.engine.base.ReplicatedLog;
+import io.whatnot.core.engine.base.ReplicatedLog.NodeLevel;
 import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.KeyCommand;
@@ -11,9 +11,9 @@ import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.protocol.RequestCodec;
-import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
-import io.whatnot.core.state.TtlBounds;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
+import io.whatnot.core.state.rules.TtlBounds;
 import io.whatnot.core.time.Scheduler;
 import java.util.List;
 import java.util.Queue;

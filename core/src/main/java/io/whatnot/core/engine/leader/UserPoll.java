@@ -1,7 +1,7 @@
 package io.whatnot.core.engine.leader;
 
-import io.whatnot.core.engine.ReplicatedLog.StoredUsers;
-import io.whatnot.core.engine.UserList;
+import io.whatnot.core.engine.base.ReplicatedLog.StoredUsers;
+import io.whatnot.core.engine.base.UserList;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;

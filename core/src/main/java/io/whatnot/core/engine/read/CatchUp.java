@@ -1,10 +1,10 @@
 package io.whatnot.core.engine.read;
 
-import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result.Refused;
-import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.time.Scheduler;
 import java.util.ArrayList;
 import java.util.List;

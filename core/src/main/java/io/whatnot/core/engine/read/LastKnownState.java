@@ -1,12 +1,12 @@
 package io.whatnot.core.engine.read;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.protocol.EntryCodec;
 import io.whatnot.core.protocol.v1.V1;
-import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.Settings;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.time.Scheduler;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;

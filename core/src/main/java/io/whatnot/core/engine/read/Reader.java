@@ -1,18 +1,18 @@
 package io.whatnot.core.engine.read;
 
-import io.whatnot.core.engine.AccessGate;
-import io.whatnot.core.engine.Answer;
-import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.engine.base.AccessGate;
+import io.whatnot.core.engine.base.Answer;
+import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.engine.leader.ClusterClock;
 import io.whatnot.core.engine.leader.ClusterTicker;
 import io.whatnot.core.engine.waits.WaitHistory;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
-import io.whatnot.core.state.NamespaceStateMachine;
-import io.whatnot.core.state.Queries;
 import io.whatnot.core.state.State;
-import io.whatnot.core.state.Viewer;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
+import io.whatnot.core.state.queries.Queries;
+import io.whatnot.core.state.rules.Viewer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;

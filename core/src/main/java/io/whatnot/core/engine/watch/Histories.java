@@ -1,6 +1,6 @@
 package io.whatnot.core.engine.watch;
 
-import io.whatnot.core.engine.HeapBudget;
+import io.whatnot.core.engine.base.HeapBudget;
 import io.whatnot.core.engine.watch.EventHistory.Changes;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.state.Applied;

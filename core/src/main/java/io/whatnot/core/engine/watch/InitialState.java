@@ -4,7 +4,7 @@ import io.whatnot.core.engine.read.HeldStates;
 import io.whatnot.core.protocol.CommonCodec;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.State;
-import io.whatnot.core.state.Trees;
+import io.whatnot.core.state.rules.Trees;
 import io.whatnot.core.state.tree.Element;
 import io.whatnot.core.state.tree.Elements;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.whatnot.core.engine.watch;
 
-import io.whatnot.core.engine.Counters;
+import io.whatnot.core.engine.base.Counters;
 import io.whatnot.core.engine.watch.EventHistory.Changes;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result.Refused;

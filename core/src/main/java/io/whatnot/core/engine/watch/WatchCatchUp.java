@@ -1,7 +1,7 @@
 package io.whatnot.core.engine.watch;
 
-import io.whatnot.core.engine.Counters;
-import io.whatnot.core.engine.Counters.Counter;
+import io.whatnot.core.engine.base.Counters;
+import io.whatnot.core.engine.base.Counters.Counter;
 import io.whatnot.core.engine.read.HeldStates;
 import io.whatnot.core.engine.watch.EventHistory.Changes;
 import io.whatnot.core.model.ErrorCode;

@@ -1,7 +1,7 @@
 package io.whatnot.core.engine.watch;
 
-import io.whatnot.core.engine.Counters;
-import io.whatnot.core.engine.Counters.Counter;
+import io.whatnot.core.engine.base.Counters;
+import io.whatnot.core.engine.base.Counters.Counter;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.Peer;
 import io.whatnot.core.wire.StreamFailure;

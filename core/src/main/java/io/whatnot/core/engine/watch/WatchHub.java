@@ -1,10 +1,10 @@
 package io.whatnot.core.engine.watch;
 
-import io.whatnot.core.engine.AccessGate;
-import io.whatnot.core.engine.Counters;
-import io.whatnot.core.engine.Counters.Counter;
-import io.whatnot.core.engine.Greeting;
-import io.whatnot.core.engine.SerialExecutor;
+import io.whatnot.core.engine.base.AccessGate;
+import io.whatnot.core.engine.base.Counters;
+import io.whatnot.core.engine.base.Counters.Counter;
+import io.whatnot.core.engine.base.Greeting;
+import io.whatnot.core.engine.base.SerialExecutor;
 import io.whatnot.core.engine.read.CatchUp;
 import io.whatnot.core.engine.read.HeldStates;
 import io.whatnot.core.model.Revision;
@@ -12,8 +12,8 @@ import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.Applied;
 import io.whatnot.core.state.KeyRevision;
-import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;

@@ -1,9 +1,9 @@
 package io.whatnot.core.engine.watch;
 
-import io.whatnot.core.engine.AccessGate;
-import io.whatnot.core.engine.Answer;
-import io.whatnot.core.engine.Counters;
-import io.whatnot.core.engine.Counters.Counter;
+import io.whatnot.core.engine.base.AccessGate;
+import io.whatnot.core.engine.base.Answer;
+import io.whatnot.core.engine.base.Counters;
+import io.whatnot.core.engine.base.Counters.Counter;
 import io.whatnot.core.engine.read.CatchUp;
 import io.whatnot.core.engine.read.HeldStates;
 import io.whatnot.core.model.ErrorCode;
@@ -11,8 +11,8 @@ import io.whatnot.core.model.Result.Detail;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.protocol.v1.V1;
-import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
 
 /** Checks new watches, and gives them their first position. Used by the hub's thread. */
 final class WatchStarts {

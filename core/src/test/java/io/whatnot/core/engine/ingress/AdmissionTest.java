@@ -2,9 +2,9 @@ package io.whatnot.core.engine.ingress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whatnot.core.engine.Answer;
 import io.whatnot.core.engine.Sinks;
 import io.whatnot.core.engine.VirtualScheduler;
+import io.whatnot.core.engine.base.Answer;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Command;
 import io.whatnot.core.model.ElementCommand;
@@ -19,9 +19,9 @@ import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.model.Target;
-import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.Rates;
 import io.whatnot.core.state.Settings;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

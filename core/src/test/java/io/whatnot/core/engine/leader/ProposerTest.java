@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.whatnot.core.engine.Answer;
-import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.engine.ScriptedLog;
 import io.whatnot.core.engine.Sinks;
 import io.whatnot.core.engine.VirtualScheduler;
+import io.whatnot.core.engine.base.Answer;
+import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.NamespaceCommand;

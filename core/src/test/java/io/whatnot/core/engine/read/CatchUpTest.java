@@ -2,9 +2,9 @@ package io.whatnot.core.engine.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whatnot.core.engine.AccessGate;
-import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.engine.Sinks;
+import io.whatnot.core.engine.base.AccessGate;
+import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.engine.leader.ClusterClock;
 import io.whatnot.core.engine.leader.ClusterTicker;
 import io.whatnot.core.engine.leader.Proposer;

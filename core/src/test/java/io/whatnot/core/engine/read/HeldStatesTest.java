@@ -7,8 +7,8 @@ import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.model.SessionCommand;
-import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

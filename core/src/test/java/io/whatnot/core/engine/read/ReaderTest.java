@@ -3,11 +3,11 @@ package io.whatnot.core.engine.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.whatnot.core.engine.AccessGate;
-import io.whatnot.core.engine.Answer;
 import io.whatnot.core.engine.ScriptedLog;
 import io.whatnot.core.engine.Sinks;
 import io.whatnot.core.engine.VirtualScheduler;
+import io.whatnot.core.engine.base.AccessGate;
+import io.whatnot.core.engine.base.Answer;
 import io.whatnot.core.engine.leader.ClusterClock;
 import io.whatnot.core.engine.leader.ClusterTicker;
 import io.whatnot.core.engine.leader.Proposer;

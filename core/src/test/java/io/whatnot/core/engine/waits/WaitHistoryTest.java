@@ -17,7 +17,7 @@ import io.whatnot.core.model.WaitOutcome;
 import io.whatnot.core.model.WaitRecord;
 import io.whatnot.core.state.Client;
 import io.whatnot.core.state.Machine;
-import io.whatnot.core.state.Viewer;
+import io.whatnot.core.state.rules.Viewer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

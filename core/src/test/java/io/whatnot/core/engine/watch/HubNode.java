@@ -1,10 +1,10 @@
 package io.whatnot.core.engine.watch;
 
-import io.whatnot.core.engine.AccessGate;
-import io.whatnot.core.engine.Counters;
 import io.whatnot.core.engine.ManualExecutor;
 import io.whatnot.core.engine.ScriptedLog;
 import io.whatnot.core.engine.VirtualScheduler;
+import io.whatnot.core.engine.base.AccessGate;
+import io.whatnot.core.engine.base.Counters;
 import io.whatnot.core.engine.read.CatchUp;
 import io.whatnot.core.engine.read.HeldStates;
 import io.whatnot.core.model.AbsolutePath;
@@ -21,8 +21,8 @@ import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.state.Applied;
-import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.wire.UnreadBytes;
 import java.util.List;
 import java.util.concurrent.Executor;

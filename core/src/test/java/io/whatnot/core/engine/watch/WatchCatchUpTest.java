@@ -2,8 +2,8 @@ package io.whatnot.core.engine.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whatnot.core.engine.Counters.Counter;
 import io.whatnot.core.engine.ManualExecutor;
+import io.whatnot.core.engine.base.Counters.Counter;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;

@@ -2,7 +2,7 @@ package io.whatnot.core.engine.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whatnot.core.engine.Counters.Counter;
+import io.whatnot.core.engine.base.Counters.Counter;
 import io.whatnot.core.engine.read.HeldStates;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Actor;

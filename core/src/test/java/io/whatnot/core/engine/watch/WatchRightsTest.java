@@ -2,8 +2,8 @@ package io.whatnot.core.engine.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whatnot.core.engine.Counters;
 import io.whatnot.core.engine.FakeStream;
+import io.whatnot.core.engine.base.Counters;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Entry;
@@ -16,7 +16,7 @@ import io.whatnot.core.model.TokenKey;
 import io.whatnot.core.model.User;
 import io.whatnot.core.state.Client;
 import io.whatnot.core.state.Machine;
-import io.whatnot.core.state.NamespaceStateMachine;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.wire.Peer;
 import io.whatnot.core.wire.UnreadBytes;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.whatnot.core.state.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whatnot.core.engine.ReplicatedLog;
 import io.whatnot.core.engine.ScriptedLog;
 import io.whatnot.core.engine.VirtualScheduler;
+import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.engine.leader.MemoryLimit;
 import io.whatnot.core.model.ClusterCommand;
 import io.whatnot.core.model.Command;

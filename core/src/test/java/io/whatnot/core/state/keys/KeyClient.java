@@ -19,8 +19,8 @@ import io.whatnot.core.model.KeyResult;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Value;
-import io.whatnot.core.state.KeyQueries;
 import io.whatnot.core.state.Machine;
+import io.whatnot.core.state.queries.KeyQueries;
 import java.util.List;
 import java.util.Objects;
 

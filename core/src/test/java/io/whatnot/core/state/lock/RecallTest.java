@@ -24,7 +24,7 @@ import io.whatnot.core.model.Transaction.Operation;
 import io.whatnot.core.state.Applied;
 import io.whatnot.core.state.Client;
 import io.whatnot.core.state.Machine;
-import io.whatnot.core.state.Outcomes;
+import io.whatnot.core.state.queries.Outcomes;
 import io.whatnot.core.testing.Invariants;
 import java.util.List;
 import java.util.Objects;

@@ -1,12 +1,12 @@
 package io.whatnot.core.testing.simulation;
 
 import com.google.protobuf.ByteString;
-import io.whatnot.core.engine.ReplicatedLog;
+import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.model.FeatureLevel;
-import io.whatnot.core.state.ImageReader;
-import io.whatnot.core.state.ImageWriter;
 import io.whatnot.core.state.Poison;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.image.ImageReader;
+import io.whatnot.core.state.image.ImageWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;

@@ -6,7 +6,7 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.util.Platform;
 import com.alipay.sofa.jraft.util.Utils;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
-import io.whatnot.node.raft.Threads;
+import io.whatnot.node.raft.base.Threads;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.whatnot.node.raft.jraft;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
-import io.whatnot.core.engine.ReplicatedLog.ReadIndexCallback;
+import io.whatnot.core.engine.base.ReplicatedLog.ReadIndexCallback;
 import io.whatnot.core.time.Scheduler;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;

@@ -25,7 +25,7 @@ import java.util.zip.CRC32C;
  * @param purpose the error text if the file can't be read: what it is for, and what to do
  * @param remedy what to do if it is damaged
  */
-record CheckedFile(Path path, String purpose, String remedy) {
+public record CheckedFile(Path path, String purpose, String remedy) {
     private static final String CHECKSUM = "crc32c=";
 
     /**
@@ -33,7 +33,7 @@ record CheckedFile(Path path, String purpose, String remedy) {
      *
      * @throws IOException if the file can't be read, or is damaged
      */
-    Map<String, String> read() throws IOException {
+    public Map<String, String> read() throws IOException {
         String text;
         try {
             text = Files.readString(path, StandardCharsets.UTF_8);
@@ -61,7 +61,7 @@ record CheckedFile(Path path, String purpose, String remedy) {
      *
      * @throws IOException if the key is missing
      */
-    String value(Map<String, String> values, String key) throws IOException {
+    public String value(Map<String, String> values, String key) throws IOException {
         String value = values.get(key);
         if (value == null) {
             throw damaged("it has no " + key);
@@ -74,7 +74,7 @@ record CheckedFile(Path path, String purpose, String remedy) {
      *
      * @throws IOException if the value is neither true nor false
      */
-    boolean truth(Map<String, String> values, String key) throws IOException {
+    public boolean truth(Map<String, String> values, String key) throws IOException {
         String value = value(values, key);
         if (!value.equals("true") && !value.equals("false")) {
             throw damaged(key + " is \"" + value + "\"");
@@ -82,7 +82,7 @@ record CheckedFile(Path path, String purpose, String remedy) {
         return value.equals("true");
     }
 
-    IOException damaged(String how) {
+    public IOException damaged(String how) {
         return new IOException(path + " is damaged: " + how + ". " + remedy);
     }
 
@@ -92,7 +92,7 @@ record CheckedFile(Path path, String purpose, String remedy) {
      * @param lines {@code key=value} lines, each ending in a newline
      * @throws IOException if the write fails; the old content then remains
      */
-    void write(String lines) throws IOException {
+    public void write(String lines) throws IOException {
         byte[] bytes = (lines + CHECKSUM + checksum(lines) + "\n").getBytes(StandardCharsets.UTF_8);
         Path beside = path.resolveSibling(path.getFileName() + ".new");
         try (FileOutputStream out = new FileOutputStream(beside.toFile())) {
@@ -111,7 +111,7 @@ record CheckedFile(Path path, String purpose, String remedy) {
     }
 
     /** Syncs a folder's entries to disk. Only POSIX systems let Java open a folder; Windows refuses it. */
-    static void syncFolder(Path folder) throws IOException {
+    public static void syncFolder(Path folder) throws IOException {
         if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             force(folder, StandardOpenOption.READ);
         }

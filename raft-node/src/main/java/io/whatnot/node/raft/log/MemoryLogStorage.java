@@ -22,7 +22,7 @@ public class MemoryLogStorage implements SizedLogStorage {
     private long bytes;
 
     /** @param configurations saves a configuration, and returns whether that succeeded */
-    protected MemoryLogStorage(Predicate<Voters> configurations) {
+    public MemoryLogStorage(Predicate<Voters> configurations) {
         this.configurations = configurations;
     }
 

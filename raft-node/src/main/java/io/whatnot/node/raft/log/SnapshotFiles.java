@@ -1,9 +1,9 @@
 package io.whatnot.node.raft.log;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
-import io.whatnot.core.state.ImageReader;
-import io.whatnot.core.state.ImageWriter;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.image.ImageReader;
+import io.whatnot.core.state.image.ImageWriter;
 import io.whatnot.core.time.PacedOutputStream;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param learners the members that replicate the log but do not vote
  */
 public record Voters(long term, long index, List<String> voters, List<String> old, List<String> learners) {
-    static final Voters NONE = new Voters(0, 0, List.of(), List.of());
+    public static final Voters NONE = new Voters(0, 0, List.of(), List.of());
 
     public Voters {
         voters = voters.stream().sorted().toList();

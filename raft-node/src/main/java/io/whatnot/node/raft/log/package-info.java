@@ -1,9 +1,4 @@
-/**
- * A node's storage: log entries in memory or on disk, snapshots, and metadata, which is always on disk. This package
- * decides whether a restart has lost state.
- *
- * <p>It never contacts other nodes. The handling of lost state belongs in {@code recovery}.
- */
+/** The storage that every replica has: entries in memory, and the files of snapshots. */
 @NullMarked
 @Internal
 package io.whatnot.node.raft.log;

@@ -1,6 +1,6 @@
 package io.whatnot.node.raft.transport;
 
-import io.whatnot.node.raft.FatalError;
+import io.whatnot.node.raft.base.FatalError;
 import io.whatnot.node.raft.v1.RaftMessages.LevelResponse;
 import java.util.HashSet;
 import java.util.List;

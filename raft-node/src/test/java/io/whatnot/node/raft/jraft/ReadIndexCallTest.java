@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.alipay.sofa.jraft.Status;
-import io.whatnot.core.engine.ReplicatedLog.ReadIndexCallback;
 import io.whatnot.core.engine.VirtualScheduler;
+import io.whatnot.core.engine.base.ReplicatedLog.ReadIndexCallback;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.util.List;

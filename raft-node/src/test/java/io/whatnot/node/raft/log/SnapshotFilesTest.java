@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import io.whatnot.core.model.FeatureLevel;
-import io.whatnot.core.state.NamespaceStateMachine;
 import io.whatnot.core.state.State;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,8 +46,7 @@ final class SnapshotFilesTest {
     void whatIsWrittenIsRead() throws IOException {
         assertThat(read(META, SnapshotFiles.NAMES).revision()).isEqualTo(state.revision());
         assertThat(SnapshotFiles.voters(META))
-                .isEqualTo(
-                        new Voters(7, 42, List.of("127.0.0.1:1", "127.0.0.1:2"), List.of("127.0.0.1:2")));
+                .isEqualTo(new Voters(7, 42, List.of("127.0.0.1:1", "127.0.0.1:2"), List.of("127.0.0.1:2")));
     }
 
     @Test

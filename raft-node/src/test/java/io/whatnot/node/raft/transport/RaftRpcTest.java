@@ -34,7 +34,7 @@ import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.whatnot.node.net.PeerChannels;
-import io.whatnot.node.raft.Threads;
+import io.whatnot.node.raft.base.Threads;
 import io.whatnot.node.raft.v1.RaftGrpc;
 import io.whatnot.node.raft.v1.RaftMessages;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
 import io.whatnot.core.model.Value;
-import io.whatnot.node.raft.log.MetadataFile;
+import io.whatnot.node.members.fixed.folder.MetadataFile;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package io.whatnot.node.cluster;
 
-import static io.whatnot.core.state.TtlBounds.USUAL_MILLIS;
+import static io.whatnot.core.state.rules.TtlBounds.USUAL_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Value;
-import io.whatnot.node.raft.log.MetadataFile;
+import io.whatnot.node.members.fixed.folder.MetadataFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.FeatureLevel;
-import io.whatnot.core.state.ImageWriter;
+import io.whatnot.core.state.image.ImageWriter;
 import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.node.WhatnotNode;

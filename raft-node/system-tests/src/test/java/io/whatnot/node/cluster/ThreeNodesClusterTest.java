@@ -19,7 +19,7 @@ import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.model.WatchEvent;
-import io.whatnot.core.state.NamespaceStateMachine;
+import io.whatnot.core.state.commands.NamespaceStateMachine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

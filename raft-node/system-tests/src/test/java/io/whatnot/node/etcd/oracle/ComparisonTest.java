@@ -2,10 +2,10 @@ package io.whatnot.node.etcd.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whatnot.node.etcd.v3.KeyValue;
-import io.whatnot.node.etcd.v3.RangeRequest;
-import io.whatnot.node.etcd.v3.RangeResponse;
-import io.whatnot.node.etcd.v3.ResponseHeader;
+import io.whatnot.node.port.etcd.v3.KeyValue;
+import io.whatnot.node.port.etcd.v3.RangeRequest;
+import io.whatnot.node.port.etcd.v3.RangeResponse;
+import io.whatnot.node.port.etcd.v3.ResponseHeader;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

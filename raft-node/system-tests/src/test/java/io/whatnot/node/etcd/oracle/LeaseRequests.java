@@ -1,6 +1,6 @@
 package io.whatnot.node.etcd.oracle;
 
-import io.whatnot.node.etcd.v3.LeaseGrantRequest;
+import io.whatnot.node.port.etcd.v3.LeaseGrantRequest;
 import java.util.List;
 
 /**

@@ -3,7 +3,7 @@ package io.whatnot.node.etcd.oracle;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
-import io.whatnot.node.etcd.v3.ResponseHeader;
+import io.whatnot.node.port.etcd.v3.ResponseHeader;
 import java.util.function.UnaryOperator;
 
 /** Changes and prints messages of any type. */

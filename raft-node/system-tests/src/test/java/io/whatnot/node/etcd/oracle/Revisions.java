@@ -2,7 +2,7 @@ package io.whatnot.node.etcd.oracle;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.whatnot.node.etcd.v3.ResponseHeader;
+import io.whatnot.node.port.etcd.v3.ResponseHeader;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,15 +1,15 @@
 package io.whatnot.node.etcd.oracle;
 
-import io.whatnot.node.etcd.v3.AlarmRequest;
-import io.whatnot.node.etcd.v3.AuthenticateRequest;
-import io.whatnot.node.etcd.v3.CompactionRequest;
-import io.whatnot.node.etcd.v3.DeleteRangeRequest;
-import io.whatnot.node.etcd.v3.LeaseKeepAliveRequest;
-import io.whatnot.node.etcd.v3.LeaseLeasesRequest;
-import io.whatnot.node.etcd.v3.LeaseRevokeRequest;
-import io.whatnot.node.etcd.v3.LeaseTimeToLiveRequest;
-import io.whatnot.node.etcd.v3.MemberListRequest;
-import io.whatnot.node.etcd.v3.StatusRequest;
+import io.whatnot.node.port.etcd.v3.AlarmRequest;
+import io.whatnot.node.port.etcd.v3.AuthenticateRequest;
+import io.whatnot.node.port.etcd.v3.CompactionRequest;
+import io.whatnot.node.port.etcd.v3.DeleteRangeRequest;
+import io.whatnot.node.port.etcd.v3.LeaseKeepAliveRequest;
+import io.whatnot.node.port.etcd.v3.LeaseLeasesRequest;
+import io.whatnot.node.port.etcd.v3.LeaseRevokeRequest;
+import io.whatnot.node.port.etcd.v3.LeaseTimeToLiveRequest;
+import io.whatnot.node.port.etcd.v3.MemberListRequest;
+import io.whatnot.node.port.etcd.v3.StatusRequest;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -2,15 +2,15 @@ package io.whatnot.node.etcd.oracle;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.whatnot.node.etcd.v3.CampaignRequest;
-import io.whatnot.node.etcd.v3.CampaignResponse;
-import io.whatnot.node.etcd.v3.LeaderKey;
-import io.whatnot.node.etcd.v3.LeaderRequest;
-import io.whatnot.node.etcd.v3.LockRequest;
-import io.whatnot.node.etcd.v3.LockResponse;
-import io.whatnot.node.etcd.v3.ProclaimRequest;
-import io.whatnot.node.etcd.v3.ResignRequest;
-import io.whatnot.node.etcd.v3.UnlockRequest;
+import io.whatnot.node.port.etcd.v3.CampaignRequest;
+import io.whatnot.node.port.etcd.v3.CampaignResponse;
+import io.whatnot.node.port.etcd.v3.LeaderKey;
+import io.whatnot.node.port.etcd.v3.LeaderRequest;
+import io.whatnot.node.port.etcd.v3.LockRequest;
+import io.whatnot.node.port.etcd.v3.LockResponse;
+import io.whatnot.node.port.etcd.v3.ProclaimRequest;
+import io.whatnot.node.port.etcd.v3.ResignRequest;
+import io.whatnot.node.port.etcd.v3.UnlockRequest;
 import java.util.List;
 
 /** Draws requests for one lock and one election. Each always has the same lease, so no request has to wait. */

@@ -1,7 +1,7 @@
 package io.whatnot.node.etcd.oracle;
 
-import io.whatnot.node.etcd.v3.RequestOp;
-import io.whatnot.node.etcd.v3.TxnRequest;
+import io.whatnot.node.port.etcd.v3.RequestOp;
+import io.whatnot.node.port.etcd.v3.TxnRequest;
 import java.util.List;
 import java.util.stream.Stream;
 

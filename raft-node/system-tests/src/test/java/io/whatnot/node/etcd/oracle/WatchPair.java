@@ -1,11 +1,11 @@
 package io.whatnot.node.etcd.oracle;
 
-import io.whatnot.node.etcd.v3.Event;
-import io.whatnot.node.etcd.v3.WatchCancelRequest;
-import io.whatnot.node.etcd.v3.WatchCreateRequest;
-import io.whatnot.node.etcd.v3.WatchProgressRequest;
-import io.whatnot.node.etcd.v3.WatchRequest;
-import io.whatnot.node.etcd.v3.WatchResponse;
+import io.whatnot.node.port.etcd.v3.Event;
+import io.whatnot.node.port.etcd.v3.WatchCancelRequest;
+import io.whatnot.node.port.etcd.v3.WatchCreateRequest;
+import io.whatnot.node.port.etcd.v3.WatchProgressRequest;
+import io.whatnot.node.port.etcd.v3.WatchRequest;
+import io.whatnot.node.port.etcd.v3.WatchResponse;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;

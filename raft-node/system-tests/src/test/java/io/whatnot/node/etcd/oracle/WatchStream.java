@@ -2,7 +2,7 @@ package io.whatnot.node.etcd.oracle;
 
 import com.google.protobuf.Message;
 import io.grpc.ClientCall;
-import io.whatnot.node.etcd.v3.WatchResponse;
+import io.whatnot.node.port.etcd.v3.WatchResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;

@@ -1,8 +1,8 @@
 package io.whatnot.node.etcd.oracle;
 
-import io.whatnot.node.etcd.v3.Event;
-import io.whatnot.node.etcd.v3.WatchCreateRequest;
-import io.whatnot.node.etcd.v3.WatchRequest;
+import io.whatnot.node.port.etcd.v3.Event;
+import io.whatnot.node.port.etcd.v3.WatchCreateRequest;
+import io.whatnot.node.port.etcd.v3.WatchRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

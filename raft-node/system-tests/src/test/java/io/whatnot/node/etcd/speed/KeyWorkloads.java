@@ -2,13 +2,13 @@ package io.whatnot.node.etcd.speed;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.whatnot.node.etcd.v3.Compare;
-import io.whatnot.node.etcd.v3.PutRequest;
-import io.whatnot.node.etcd.v3.RangeRequest;
-import io.whatnot.node.etcd.v3.RangeResponse;
-import io.whatnot.node.etcd.v3.RequestOp;
-import io.whatnot.node.etcd.v3.TxnRequest;
-import io.whatnot.node.etcd.v3.TxnResponse;
+import io.whatnot.node.port.etcd.v3.Compare;
+import io.whatnot.node.port.etcd.v3.PutRequest;
+import io.whatnot.node.port.etcd.v3.RangeRequest;
+import io.whatnot.node.port.etcd.v3.RangeResponse;
+import io.whatnot.node.port.etcd.v3.RequestOp;
+import io.whatnot.node.port.etcd.v3.TxnRequest;
+import io.whatnot.node.port.etcd.v3.TxnResponse;
 import java.io.IOException;
 
 /** Puts, Txns and reads. Keys have about 20 bytes, and values 256. */

@@ -1,0 +1,24 @@
+package io.whatnot.core.engine.base;
+
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Writes the record that an elastic cluster has instead of disks: what it must still know after a loss of memory. The
+ * engine calls it on the serving leader, on any thread. No method blocks, and each future completes.
+ */
+public interface RecordKeeper {
+    /**
+     * Sets the time for which a later recovery waits, up or down. Calls take effect in their order, and never in a later
+     * term than that of the call. Once a call has succeeded, no call of an earlier term takes effect.
+     *
+     * @return true once the record has it; false if that can't be ensured now, or if there is no record
+     */
+    CompletableFuture<Boolean> keepTtl(long millis);
+
+    /**
+     * Makes each later loss of memory begin a higher epoch than that of this revision.
+     *
+     * @return true once that is certain; false if it can't be ensured now
+     */
+    CompletableFuture<Boolean> keepRevision(long revision);
+}

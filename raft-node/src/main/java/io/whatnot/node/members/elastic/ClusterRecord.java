@@ -1,0 +1,79 @@
+package io.whatnot.node.members.elastic;
+
+import com.google.protobuf.TextFormat;
+import io.whatnot.node.members.elastic.seat.Generation;
+import io.whatnot.node.members.elastic.seat.MemberId;
+import io.whatnot.node.raft.v1.ElasticMessages.StoredRecord;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * What the platform keeps of a cluster. Whoever can help to commit an entry in its generation is among its voters.
+ *
+ * @param serial counts the writes
+ * @param term of the last leader that wrote; leaders of earlier terms may not write
+ * @param ttlMillis no client counts on a lease for longer
+ * @param topRevision the next epoch must begin above this revision
+ */
+record ClusterRecord(
+        long serial,
+        String service,
+        Generation generation,
+        long term,
+        long ttlMillis,
+        long topRevision,
+        List<MemberProcess> voters) {
+    private static final int FORMAT = 1;
+
+    ClusterRecord {
+        voters = List.copyOf(voters);
+    }
+
+    /** Whether a takeover has written it, and has chosen this member to begin the generation. */
+    boolean isForHeir(MemberId id) {
+        return term == 0 && voters.size() == 1 && voters.get(0).id().equals(id);
+    }
+
+    /** The record of a generation whose last voter has stopped. A write that is still on its way can't follow it. */
+    ClusterRecord ended(boolean hasHolders) {
+        return new ClusterRecord(
+                serial + 1, service, generation, Long.MAX_VALUE, hasHolders ? ttlMillis : 0, topRevision, List.of());
+    }
+
+    String text() {
+        return TextFormat.printer()
+                .printToString(StoredRecord.newBuilder()
+                        .setFormat(FORMAT)
+                        .setSerial(serial)
+                        .setService(service)
+                        .setGeneration(Messages.of(generation))
+                        .setTerm(term)
+                        .setTtlMillis(ttlMillis)
+                        .setTopRevision(topRevision)
+                        .addAllVoters(voters.stream().map(Messages::of).toList()));
+    }
+
+    static ClusterRecord parse(String text) throws IOException {
+        StoredRecord.Builder stored = StoredRecord.newBuilder();
+        try {
+            TextFormat.Parser.newBuilder().setAllowUnknownFields(true).build().merge(text, stored);
+            if (stored.getFormat() <= FORMAT) {
+                return new ClusterRecord(
+                        stored.getSerial(),
+                        stored.getService(),
+                        Messages.read(stored.getGeneration()),
+                        stored.getTerm(),
+                        stored.getTtlMillis(),
+                        stored.getTopRevision(),
+                        stored.getVotersList().stream().map(Messages::read).toList());
+            }
+        } catch (TextFormat.ParseException | IllegalArgumentException e) {
+            throw new IOException(
+                    "the cluster's record is damaged (" + e.getMessage() + "). Delete it while the cluster has a"
+                            + " leader, which writes it again, or when no instance has run for the longest ttl of a session",
+                    e);
+        }
+        throw new IOException("the cluster's record has format " + stored.getFormat() + ", and this version of"
+                + " Whatnot reads only format " + FORMAT + ". Run the newer version");
+    }
+}

@@ -1,0 +1,18 @@
+package io.whatnot.node.members.elastic;
+
+import io.whatnot.core.platform.Platform;
+import io.whatnot.node.members.elastic.seat.MemberId;
+
+/**
+ * A member, and the process that has its id.
+ *
+ * @param processId random; stays when the process draws a new id
+ */
+record MemberProcess(MemberId id, long processId, Platform.Identity identity) {
+    /** Whether this member is gone for ever, given that another one answers at its endpoint. */
+    boolean isSucceededBy(MemberProcess other) {
+        return !id.equals(other.id)
+                && (processId == other.processId
+                        || (!identity.sandbox().isEmpty() && identity.sandbox().equals(other.identity.sandbox())));
+    }
+}

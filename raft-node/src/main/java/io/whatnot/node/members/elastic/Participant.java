@@ -1,0 +1,311 @@
+package io.whatnot.node.members.elastic;
+
+import io.whatnot.core.engine.base.ReplicatedLog.SessionKey;
+import io.whatnot.core.model.ReadableDuration;
+import io.whatnot.core.model.Secret;
+import io.whatnot.core.platform.Platform;
+import io.whatnot.node.members.elastic.seat.Generation;
+import io.whatnot.node.members.elastic.seat.Host;
+import io.whatnot.node.members.elastic.seat.InstanceCalls;
+import io.whatnot.node.members.elastic.seat.MemberId;
+import io.whatnot.node.members.elastic.seat.Seat;
+import io.whatnot.node.raft.v1.ElasticMessages.InstanceRequest;
+import io.whatnot.node.raft.v1.ElasticMessages.InstanceResponse;
+import io.whatnot.node.raft.v1.ElasticMessages.LeadRequest;
+import io.whatnot.node.raft.v1.ElasticMessages.SealRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the parts of an instance with each other, with its seat, and with the requests of the other instances. */
+final class Participant {
+    private static final Logger LOG = LoggerFactory.getLogger(Participant.class);
+
+    private static final long IDENTIFY_MILLIS = 1_000;
+
+    /** A platform may learn only after a few seconds that a process runs. */
+    private static final long QUIET_MILLIS = 15_000;
+
+    private final Loop loop;
+    private final Platform platform;
+    private final InstanceCalls calls;
+    private final ThisInstance self;
+    private final OtherInstances others;
+    private final @Nullable Records records;
+    private final Supplier<Takeover> takeovers;
+    private final Trouble waiting;
+    private final Trouble anonymous;
+    private final Trouble graceUnknown;
+    private final Seeker seeker;
+    private final Deaths deaths;
+    private final Vitals vitals;
+    private final boolean hasOwnLeaveTime;
+    private volatile long leaveMillis;
+
+    private @Nullable Steward steward;
+    private @Nullable Departure departure;
+    private boolean isClosed;
+
+    /** @param leaveMillis 0 to follow the platform */
+    Participant(
+            Loop loop,
+            String cluster,
+            String endpoint,
+            Platform platform,
+            Host host,
+            int levelMax,
+            long leaveMillis,
+            RandomGenerator random) {
+        this.loop = loop;
+        this.platform = platform;
+        this.calls = host.calls();
+        String service = Objects.requireNonNull(platform.service(), "Peers.service() must not return null");
+        this.self = new ThisInstance(loop, host, Owner::new, random, service, endpoint, levelMax);
+        this.others = new OtherInstances(loop, platform, calls);
+        this.records = platform.recordOf(cluster)
+                .map(store -> new Records(loop, store))
+                .orElse(null);
+        Duration trustedAfter = platform.trustedAfter().orElse(null);
+        this.takeovers = () -> new Takeover(loop, self, others, records, trustedAfter, random);
+        this.waiting = new Trouble(loop, problem -> LOG.warn("Waiting for cluster \"{}\": {}.", cluster, problem));
+        this.anonymous = new Trouble(
+                loop, problem -> LOG.warn("this instance can't vote until its platform has described it: {}", problem));
+        this.graceUnknown = new Trouble(
+                loop,
+                problem -> LOG.warn("this instance does not know its grace period yet, and asks again: {}", problem));
+        this.hasOwnLeaveTime = leaveMillis != 0;
+        this.leaveMillis = hasOwnLeaveTime ? leaveMillis : LeaveTime.USUAL_MILLIS;
+        this.deaths = new Deaths(loop, self, others);
+        this.vitals = new Vitals(loop, self, host, waiting, this::inOffice, this::changed);
+        this.seeker = new Seeker(
+                loop,
+                self,
+                others,
+                waiting,
+                () -> new Search(loop, self, others, records, takeovers.get(), waiting, random, this::changed),
+                answer -> {
+                    deaths.heard(answer.report());
+                    vitals.heard(answer);
+                },
+                vitals::publish);
+    }
+
+    /** Called once, before anything runs on the loop. */
+    void start() throws IOException {
+        self.open();
+        calls.answerWith(request -> CompletableFuture.supplyAsync(() -> answer(request), loop));
+        loop.execute(() -> identify(loop.now()));
+        loop.execute(vitals::watch);
+        loop.execute(seeker::wake);
+    }
+
+    void sessionIs(Secret session) {
+        self.sessionIs(new SessionKey(session));
+        if (self.contact() != null) {
+            seeker.wake();
+        }
+    }
+
+    Vitals vitals() {
+        return vitals;
+    }
+
+    /** For any thread. */
+    long leaveMillis() {
+        return leaveMillis;
+    }
+
+    private void identify(long begunAt) {
+        loop.platform("identify", platform::identify).whenComplete((identity, failure) -> {
+            if (failure == null) {
+                anonymous.isOver();
+                self.identifiedAs(identity);
+                askForReplacement();
+            } else if (!isClosed) {
+                self.notIdentified(Loop.reason(failure));
+                if (loop.now() - begunAt >= QUIET_MILLIS) {
+                    anonymous.is(Loop.reason(failure));
+                } else {
+                    anonymous.mayBe(Loop.reason(failure));
+                }
+                loop.after(IDENTIFY_MILLIS, () -> identify(begunAt));
+            }
+        });
+    }
+
+    private void askForReplacement() {
+        loop.platform("replacement", platform::replacement).whenComplete((replacement, failure) -> {
+            if (failure == null) {
+                replacement.warnings().forEach(warning -> LOG.warn("{}", warning));
+                replacement.gracePeriod().ifPresent(this::fitInto);
+            } else if (!isClosed) {
+                graceUnknown.is(Loop.reason(failure));
+                loop.after(QUIET_MILLIS, this::askForReplacement);
+            }
+        });
+    }
+
+    private void fitInto(Duration grace) {
+        long fits = LeaveTime.within(grace);
+        if (!hasOwnLeaveTime) {
+            leaveMillis = fits;
+        }
+        if (fits < LeaveTime.SAFE_MILLIS || grace.compareTo(Duration.ofMillis(leaveMillis)) < 0) {
+            LOG.warn(
+                    "the platform kills this instance {} after SIGTERM, but it needs up to {} to hand over its data."
+                            + " A stop can then be a crash. Lengthen the grace period; in Kubernetes that is"
+                            + " terminationGracePeriodSeconds, less the time of a preStop hook",
+                    ReadableDuration.of(grace),
+                    ReadableDuration.ofMillis(hasOwnLeaveTime ? leaveMillis : LeaveTime.USUAL_MILLIS));
+        }
+    }
+
+    private void changed() {
+        seeker.wake();
+        inOffice().ifPresent(Steward::act);
+    }
+
+    /** The steward, if this instance serves as the leader. */
+    private Optional<Steward> inOffice() {
+        if (steward != null && !steward.isInOffice()) {
+            steward.close();
+            steward = null;
+        }
+        Seat.Status status = self.status();
+        if (steward == null && self.replica() == Report.Replica.RUNNING && status.serves()) {
+            steward = new Steward(loop, self, others, records, deaths, status.term(), this::changed);
+        }
+        if (steward == null && self.isLeaving() && self.hasSeat()) {
+            self.seat().pauseWrites(true); // if it is elected, it first has to learn who stays
+        }
+        return Optional.ofNullable(steward);
+    }
+
+    private InstanceResponse answer(InstanceRequest request) {
+        if (isClosed) {
+            throw new IllegalStateException("this instance is stopping");
+        }
+        InstanceResponse.Builder response = InstanceResponse.newBuilder();
+        switch (request.getKindCase()) {
+            case CHECK_IN -> inOffice().ifPresent(it -> it.answer(Messages.read(request.getCheckIn()), response));
+            case SEAL -> {
+                SealRequest seal = request.getSeal();
+                Generation ending = seal.hasGeneration() ? Messages.read(seal.getGeneration()) : null;
+                response.setDone(self.seal(ending, seal.getBallot(), seal.getTopRevision()));
+            }
+            case LEAD -> {
+                LeadRequest lead = request.getLead();
+                response.setDone(self.lead(
+                        Messages.read(lead.getHeir()), Messages.read(lead.getGeneration()), lead.getBallot()));
+            }
+            case KIND_NOT_SET -> {}
+        }
+        return response.setReport(Messages.of(self.report())).build();
+    }
+
+    /** See {@link Departure#await}. */
+    CompletableFuture<Boolean> leave() {
+        return departure().await();
+    }
+
+    private Departure departure() {
+        if (departure == null) {
+            LeaveTime time = new LeaveTime(loop.now(), leaveMillis);
+            departure = new Departure(loop, self, others, records, this::inOffice, time);
+            self.leave(time);
+            changed();
+        }
+        return departure;
+    }
+
+    /** Leaves, and closes the seat. */
+    CompletableFuture<Boolean> close() {
+        self.prepareToClose();
+        return leave().thenCompose(left -> {
+                    isClosed = true;
+                    seeker.stop();
+                    return departure().endCluster();
+                })
+                .whenComplete((ended, failure) -> {
+                    self.closeSeat();
+                    inOffice();
+                    vitals.stop();
+                });
+    }
+
+    /** Passes the calls of one id's seat to the loop. */
+    private final class Owner implements Seat.Owner {
+        private final MemberId id;
+
+        Owner(MemberId id) {
+            this.id = id;
+        }
+
+        @Override
+        public void changed() {
+            loop.execute(Participant.this::changed);
+        }
+
+        @Override
+        public void failed(String why) {
+            loop.execute(() -> {
+                if (id.equals(self.id()) && !isClosed) {
+                    self.failed(why);
+                    Participant.this.changed();
+                }
+            });
+        }
+
+        @Override
+        public CompletableFuture<Boolean> keepTtl(long millis) {
+            return keep(recorder -> recorder.keepTtl(millis));
+        }
+
+        @Override
+        public CompletableFuture<Boolean> keepRevision(long revision) {
+            return keep(recorder -> {
+                self.keepRevision(revision);
+                return recorder.keepTopRevision();
+            });
+        }
+
+        private CompletableFuture<Boolean> keep(Function<Recorder, CompletableFuture<Boolean>> how) {
+            return onLoop(() -> inOffice()
+                    .filter(it -> id.equals(self.id()))
+                    .map(it -> how.apply(it.recorder()))
+                    .orElseGet(() -> CompletableFuture.completedFuture(false)));
+        }
+
+        @Override
+        public String waitsFor() {
+            String problem = waiting.text();
+            return problem.isEmpty() || anonymous.text().isEmpty()
+                    ? problem
+                    : problem + ". This instance can't vote until its platform has described it: " + anonymous.text();
+        }
+
+        @Override
+        public int copies() {
+            return vitals.condition().copies();
+        }
+
+        @Override
+        public CompletableFuture<String> found() {
+            return onLoop(() -> takeovers.get().order())
+                    .exceptionallyCompose(
+                            failure -> CompletableFuture.failedFuture(new IllegalStateException(Loop.reason(failure))));
+        }
+
+        private <T> CompletableFuture<T> onLoop(Supplier<CompletableFuture<T>> task) {
+            return CompletableFuture.supplyAsync(task, loop).thenCompose(Function.identity());
+        }
+    }
+}

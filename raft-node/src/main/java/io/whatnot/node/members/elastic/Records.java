@@ -1,0 +1,43 @@
+package io.whatnot.node.members.elastic;
+
+import io.whatnot.core.platform.Platform;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and writes the {@link ClusterRecord}. Futures complete on the loop. */
+final class Records {
+    private final Loop loop;
+    private final Platform.RecordStore store;
+
+    Records(Loop loop, Platform.RecordStore store) {
+        this.loop = loop;
+        this.store = store;
+    }
+
+    /** What a read has found, which may be stale. Both are null if there was no record. */
+    record Read(@Nullable ClusterRecord record, Platform.RecordStore.@Nullable Version version) {
+        long nextSerial() {
+            return record == null ? 1 : record.serial() + 1;
+        }
+    }
+
+    /** Finds no record if the platform keeps none. */
+    static CompletableFuture<Read> readAny(@Nullable Records records) {
+        return records == null ? CompletableFuture.completedFuture(new Read(null, null)) : records.read();
+    }
+
+    CompletableFuture<Read> read() {
+        return loop.platform("recordOf(...).read", () -> {
+            Platform.RecordStore.Version version = store.read().orElse(null);
+            return new Read(version == null ? null : ClusterRecord.parse(version.text()), version);
+        });
+    }
+
+    /** Completes with false unless the store still has what was read. After a failure, the write may have happened. */
+    CompletableFuture<Boolean> replace(Read read, ClusterRecord next) {
+        Platform.RecordStore.Version version = read.version();
+        return loop.platform(
+                version == null ? "recordOf(...).create" : "recordOf(...).replace",
+                () -> version == null ? store.create(next.text()) : store.replace(version, next.text()));
+    }
+}

@@ -1,0 +1,205 @@
+package io.whatnot.node.members.elastic;
+
+import io.whatnot.core.model.Epochs;
+import io.whatnot.core.model.ReadableDuration;
+import io.whatnot.core.model.Revision;
+import io.whatnot.core.state.rules.TtlBounds;
+import io.whatnot.core.wire.ClusterId;
+import io.whatnot.node.members.elastic.seat.Generation;
+import io.whatnot.node.members.elastic.seat.MemberId;
+import io.whatnot.node.raft.v1.ElasticMessages.InstanceRequest;
+import io.whatnot.node.raft.v1.ElasticMessages.LeadRequest;
+import io.whatnot.node.raft.v1.ElasticMessages.SealRequest;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One attempt to begin a generation: seals the instances, chooses the heir, writes the record, and tells the heir. It may
+ * end after any step. The record decides between two attempts, or else their ballots do.
+ */
+final class Succession {
+    private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
+
+    private final Loop loop;
+    private final ThisInstance self;
+    private final OtherInstances others;
+    private final @Nullable Records records;
+    private final Records.Read read;
+    private final Grounds grounds;
+    private final RandomGenerator random;
+
+    Succession(
+            Loop loop,
+            ThisInstance self,
+            OtherInstances others,
+            @Nullable Records records,
+            Records.Read read,
+            Grounds grounds,
+            RandomGenerator random) {
+        this.loop = loop;
+        this.self = self;
+        this.others = others;
+        this.records = records;
+        this.read = read;
+        this.grounds = grounds;
+        this.random = random;
+    }
+
+    /** Completes with what was done, or fails with the reason. */
+    CompletableFuture<String> execute(ReachedInstances all) {
+        for (Report report : all.present()) {
+            MemberId leader = report.leader();
+            if (leader != null) {
+                throw new IllegalStateException(
+                        "the instance " + report.endpoint() + " has a cluster, whose leader is " + leader.endpoint());
+            }
+        }
+        ClusterRecord record = read.record();
+        Generation ending =
+                record != null ? record.generation() : all.generation().orElse(null);
+        if (records != null) {
+            return seal(all, ending, 0, 0).thenCompose(reached -> byRecord(records, ending, reached));
+        }
+        // The sealed instances remember the planned epoch, in case the heir begins it and ends before they hear of it.
+        Generation next = withLoss(ending, all.topRevision(), TtlBounds.USUAL_MILLIS);
+        long ballot = all.topBallot() + 1;
+        return seal(all, ending, ballot, next.firstRevision()).thenCompose(reached -> {
+            if (reached.topRevision() > next.firstRevision()) {
+                throw overtaken();
+            }
+            return tell(heir(reached, ending), ending, next, ballot, outcome(ending, next) + warningOfClock(next));
+        });
+    }
+
+    private CompletableFuture<ReachedInstances> seal(
+            ReachedInstances all, @Nullable Generation ending, long ballot, long planned) {
+        SealRequest.Builder seal = SealRequest.newBuilder().setBallot(ballot).setTopRevision(planned);
+        if (ending != null) {
+            seal.setGeneration(Messages.of(ending));
+        }
+        List<String> endpoints = all.present().stream()
+                .map(Report::endpoint)
+                .filter(endpoint -> !endpoint.equals(self.id().endpoint()))
+                .toList();
+        return others.sendToAll(
+                        endpoints, InstanceRequest.newBuilder().setSeal(seal).build(), report -> {})
+                .thenApply(answers -> {
+                    if (!answers.answers().values().stream().allMatch(OtherInstances.Answer::isDone)
+                            || !self.seal(ending, ballot, planned)) {
+                        throw overtaken();
+                    }
+                    answers.problems().putAll(all.absent());
+                    ReachedInstances reached = ReachedInstances.of(self.report(), answers);
+                    String objection = grounds.objection(reached);
+                    if (!objection.isEmpty()) {
+                        throw new IllegalStateException(objection);
+                    }
+                    return reached;
+                });
+    }
+
+    private CompletableFuture<String> byRecord(Records store, @Nullable Generation ending, ReachedInstances reached) {
+        ClusterRecord old = read.record();
+        Report heir = heir(reached, ending);
+        long top = Math.max(reached.topRevision(), old == null ? 0 : old.topRevision());
+        long ttl = old != null ? old.ttlMillis() : ending == null ? 0 : TtlBounds.USUAL_MILLIS;
+        Generation next = old != null && ending != null && reached.meetsEveryMajority(ending)
+                ? new Generation(
+                        ending.clusterId(), ending.number() + 1, ending.firstRevision(), ending.recoveryMillis())
+                : withLoss(ending, top, ttl);
+        ClusterRecord record = new ClusterRecord(
+                read.nextSerial(),
+                self.service(),
+                next,
+                0,
+                Math.max(ttl, TtlBounds.USUAL_MILLIS),
+                Math.max(top, next.firstRevision()),
+                List.of(heir.process()));
+        return store.replace(read, record).thenCompose(isWritten -> {
+            if (!isWritten) {
+                throw overtaken();
+            }
+            return tell(heir, ending, next, 0, outcome(ending, next));
+        });
+    }
+
+    /** Without a record, the time of day keeps two generations from having the same number. */
+    private Generation withLoss(@Nullable Generation ending, long topRevision, long recoveryMillis) {
+        long now = loop.timeOfDay();
+        long number = Math.max(ending == null ? 1 : ending.number() + 1, records == null ? now : 0);
+        return ending == null
+                ? new Generation(
+                        random.nextLong() | 1, number, Generations.atFounding(topRevision, now), recoveryMillis)
+                : new Generation(
+                        ending.clusterId(),
+                        number,
+                        Generations.afterLoss(Math.max(topRevision, ending.firstRevision()), now),
+                        recoveryMillis);
+    }
+
+    private Report heir(ReachedInstances reached, @Nullable Generation ending) {
+        return reached.heir(ending, self.id())
+                .orElseThrow(
+                        () -> new IllegalStateException(
+                                "no instance that answers can begin a cluster now; they are stopping, or have not started yet"));
+    }
+
+    private CompletableFuture<String> tell(
+            Report heir, @Nullable Generation ending, Generation next, long ballot, String outcome) {
+        LeadRequest lead = LeadRequest.newBuilder()
+                .setHeir(Messages.of(heir.id()))
+                .setGeneration(Messages.of(next))
+                .setBallot(ballot)
+                .build();
+        CompletableFuture<Boolean> leads = heir.id().equals(self.id())
+                ? CompletableFuture.completedFuture(self.lead(heir.id(), next, ballot))
+                : others.send(
+                                heir.endpoint(),
+                                InstanceRequest.newBuilder().setLead(lead).build())
+                        .thenApply(OtherInstances.Answer::isDone);
+        return leads.thenApply(isDone -> {
+            if (!isDone) {
+                throw overtaken();
+            }
+            String text = outcome + " Its first voter is " + heir.endpoint()
+                    + (heir.status().lastIndex() == 0 ? ", with an empty state." : ", which has the newest data.");
+            if (heir.status().lastIndex() == 0 && (ending == null || next.recoveryMillis() == 0)) {
+                LOG.info(text);
+            } else {
+                LOG.warn(text);
+            }
+            return text;
+        });
+    }
+
+    private static String outcome(@Nullable Generation ending, Generation next) {
+        if (ending != null && next.firstRevision() == ending.firstRevision()) {
+            return "The cluster goes on without the voters that do not answer. Nothing is lost.";
+        }
+        String begins = ending == null
+                ? "A new cluster begins, with the id " + ClusterId.text(next.clusterId()) + "."
+                : "The cluster goes on in a new epoch, without a majority of its old voters. Changes may be lost.";
+        return next.recoveryMillis() == 0
+                ? begins
+                : begins + " It grants new locks after " + ReadableDuration.ofMillis(next.recoveryMillis())
+                        + ", when all earlier ones have ended.";
+    }
+
+    /** Without a record, only the instances remember an epoch that is ahead of the clock. */
+    private String warningOfClock(Generation next) {
+        long epoch = Revision.epochOf(next.firstRevision());
+        long hours = epoch - Revision.epochOf(Epochs.clockFloor(loop.timeOfDay()));
+        return hours <= 0
+                ? ""
+                : " Its epoch " + epoch + " is up to " + hours + " h ahead of the clock. If all instances end in that"
+                        + " time, run \"whatnot admin raise-tokens " + next.firstRevision() + "\" in the next cluster.";
+    }
+
+    private static IllegalStateException overtaken() {
+        return new IllegalStateException("another instance is founding or taking over the cluster at the same time");
+    }
+}

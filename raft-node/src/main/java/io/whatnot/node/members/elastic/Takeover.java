@@ -1,0 +1,196 @@
+package io.whatnot.node.members.elastic;
+
+import io.whatnot.node.members.elastic.seat.Generation;
+import java.time.Duration;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether instances without a leader begin a new generation: the first one, or one without the absent voters. One
+ * object serves one time without a leader. A {@link Succession} does the work.
+ */
+final class Takeover {
+    /** Voters that could elect a leader get this time for it. */
+    static final long LEADERLESS_MILLIS = 10_000;
+
+    /** With a record: how long an instance leaves the work to the one for which it has sealed. */
+    private static final long YIELD_MILLIS = 1_500;
+
+    /**
+     * An operator is believed, unless an instance is seen to run with another secret, or without one. Any program may have
+     * got the address of a dead voter, so other TLS alone counts only at an address that the platform lists.
+     */
+    private record OperatorsWord(Set<String> listed) implements Grounds {
+        @Override
+        public Set<String> concerned() {
+            return Set.of();
+        }
+
+        @Override
+        public String objection(ReachedInstances reached) {
+            for (var absent : new TreeMap<>(reached.absent()).entrySet()) {
+                String endpoint = absent.getKey();
+                Absence why = absent.getValue();
+                if (why.showsAnInstance()) {
+                    return "an instance runs at " + endpoint + ", and may have a cluster (" + why
+                            + "). Give all instances one secret, or stop that one";
+                }
+                if (why.showsAProgram() && listed.contains(endpoint)) {
+                    return endpoint + " is listed as an instance, and runs with other TLS (" + why + "). It may have a"
+                            + " cluster. Give all instances one secret, stop that one, or take it off the list";
+                }
+            }
+            return "";
+        }
+    }
+
+    private final Loop loop;
+    private final ThisInstance self;
+    private final OtherInstances others;
+    private final @Nullable Records records;
+    private final TimeGrounds byTime;
+    private final RandomGenerator random;
+    /** When anybody last had a leader, or the record began a generation. */
+    private long since;
+
+    /** When too few voters for an election were last seen. */
+    private long tooFewAt;
+
+    private long consideredAt;
+    private @Nullable Generation recorded;
+
+    Takeover(
+            Loop loop,
+            ThisInstance self,
+            OtherInstances others,
+            @Nullable Records records,
+            @Nullable Duration trustedAfter,
+            RandomGenerator random) {
+        this.loop = loop;
+        this.self = self;
+        this.others = others;
+        this.records = records;
+        this.byTime = new TimeGrounds(loop, self, trustedAfter);
+        this.random = random;
+        this.since = loop.now();
+        this.tooFewAt = since;
+        this.consideredAt = since;
+    }
+
+    void seesLeader() {
+        since = loop.now();
+    }
+
+    /**
+     * Takes over if that is needed and allowed.
+     *
+     * @param some the answers of the known voters, and of a few others
+     * @return why this instance must wait; empty if a generation has begun
+     */
+    CompletableFuture<String> consider(Set<String> listed, Records.Read read, OtherInstances.Answers some) {
+        if (loop.now() - consideredAt >= LEADERLESS_MILLIS) {
+            since = loop.now(); // this process or its platform stood still, and anything may have happened
+        }
+        consideredAt = loop.now();
+        ClusterRecord record = read.record();
+        if (record != null && heeds(record)) {
+            return CompletableFuture.completedFuture("");
+        }
+        byTime.listed(listed);
+        if (self.report().leader() != null) {
+            seesLeader();
+            return CompletableFuture.completedFuture("");
+        }
+        if (self.hasPromisedWithin(records == null ? ThisInstance.PROMISE_MILLIS : YIELD_MILLIS)) {
+            return CompletableFuture.completedFuture("");
+        }
+        if (self.replica() == Report.Replica.NONE && !self.isWilling()) {
+            return CompletableFuture.completedFuture(self.isLeaving() ? "" : "no instance that answers has a leader");
+        }
+        Grounds grounds = records == null
+                ? byTime
+                : new ProofGrounds(self, others, record, listed, loop.now() - since >= CheckIns.SILENT_MILLIS);
+        return requireGrounds(grounds, record, ReachedInstances.of(self.report(), some))
+                .thenCompose(allowed -> survey(listed, grounds.concerned()))
+                .thenCompose(all -> requireGrounds(grounds, record, all))
+                .thenCompose(all -> succession(read, grounds).execute(all))
+                .thenApply(done -> "");
+    }
+
+    /** Takes over on an operator's word. Completes with what was done. */
+    CompletableFuture<String> order() {
+        CompletableFuture<Set<String>> list = others.list().exceptionally(failure -> Set.of());
+        return Records.readAny(records)
+                .thenCompose(read -> list.thenCompose(listed -> {
+                    Grounds word = new OperatorsWord(listed);
+                    return survey(listed, new ProofGrounds(self, others, read.record(), listed, false).concerned())
+                            .thenApply(all -> require(word.objection(all), all))
+                            .thenCompose(all -> succession(read, word).execute(all));
+                }));
+    }
+
+    private Succession succession(Records.Read read, Grounds grounds) {
+        return new Succession(loop, self, others, records, read, grounds, random);
+    }
+
+    /** Returns whether the record has made this instance the heir. Its taker may have ended before it could say so. */
+    private boolean heeds(ClusterRecord record) {
+        Generation generation = record.generation();
+        if (recorded != null && Generations.isNewer(generation, recorded)) {
+            since = loop.now();
+        }
+        recorded = recorded == null || Generations.isNewer(generation, recorded) ? generation : recorded;
+        Generation own = self.generation();
+        if (self.replica() != Report.Replica.NONE
+                && own != null
+                && own.clusterId() != generation.clusterId()
+                && Generations.isNewer(generation, own)
+                && loop.now() - since >= LEADERLESS_MILLIS) {
+            self.drop("the record belongs to another cluster now");
+        }
+        return record.isForHeir(self.id()) && self.lead(self.id(), generation, 0);
+    }
+
+    private CompletableFuture<ReachedInstances> survey(Set<String> listed, Set<String> concerned) {
+        Set<String> endpoints = new TreeSet<>(listed);
+        endpoints.addAll(concerned);
+        endpoints.addAll(self.knownEndpoints());
+        endpoints.remove(self.id().endpoint());
+        return others.ask(endpoints, report -> {}).thenApply(answers -> ReachedInstances.of(self.report(), answers));
+    }
+
+    /** Fails with the reason to wait. */
+    private CompletableFuture<ReachedInstances> requireGrounds(
+            Grounds grounds, @Nullable ClusterRecord record, ReachedInstances reached) {
+        return grounds.inquire(reached).thenApply(inquired -> {
+            String objection = grounds.objection(reached);
+            if (!mayGetLeader(record, reached)) {
+                tooFewAt = loop.now();
+            } else if (objection.isEmpty() && loop.now() - Math.max(since, tooFewAt) < LEADERLESS_MILLIS) {
+                objection = "the voters are electing a leader";
+            }
+            return require(objection, reached);
+        });
+    }
+
+    private static ReachedInstances require(String objection, ReachedInstances reached) {
+        if (!objection.isEmpty()) {
+            throw new IllegalStateException(objection);
+        }
+        return reached;
+    }
+
+    private static boolean mayGetLeader(@Nullable ClusterRecord record, ReachedInstances reached) {
+        if (record == null) {
+            return reached.generation().filter(reached::canElect).isPresent();
+        }
+        return reached.canElect(record.generation())
+                || reached.present().stream()
+                        .anyMatch(report -> record.isForHeir(report.id())
+                                && !report.has(Report.Replica.SEALED, record.generation()));
+    }
+}

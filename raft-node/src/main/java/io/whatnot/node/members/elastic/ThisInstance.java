@@ -1,0 +1,415 @@
+package io.whatnot.node.members.elastic;
+
+import io.whatnot.core.engine.base.ReplicatedLog.SessionKey;
+import io.whatnot.core.platform.Platform;
+import io.whatnot.node.members.elastic.seat.Generation;
+import io.whatnot.node.members.elastic.seat.Host;
+import io.whatnot.node.members.elastic.seat.MemberId;
+import io.whatnot.node.members.elastic.seat.Membership;
+import io.whatnot.node.members.elastic.seat.Room;
+import io.whatnot.node.members.elastic.seat.Seat;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** This instance's id and data, and all changes of them. */
+final class ThisInstance {
+    private static final Logger LOG = LoggerFactory.getLogger(ThisInstance.class);
+
+    /** How long an instance takes no data after its seat has failed. */
+    private static final long REST_MILLIS = 10_000;
+
+    /** Without a record: how long after the seal an instance still accepts to be the heir. */
+    static final long PROMISE_MILLIS = 8_000;
+
+    private static final int CLUSTERS_MAX = 100;
+
+    private final Loop loop;
+    private final Host host;
+    private final Function<MemberId, Seat.Owner> owners;
+    private final RandomGenerator random;
+    private final String service;
+    private final int levelMax;
+    private final long processId;
+
+    private MemberId id;
+    /** Null while no seat can be opened, and after the end. */
+    private @Nullable Seat seat;
+
+    private Platform.@Nullable Identity identity;
+    private @Nullable Generation generation;
+    private Report.Replica replica = Report.Replica.NONE;
+    private @Nullable MemberId contact;
+    /** The members, as the last leader has named them. */
+    private List<MemberId> members = List.of();
+
+    private long topRevision;
+    private @Nullable LeaveTime leaving;
+    private boolean isClosing;
+    private long failedAt;
+    private String failure = "";
+    private String whyNoSeat = "";
+    private String whyAnonymous = "";
+    private Room room = Room.AMPLE;
+    private long droppedBytes;
+    private @Nullable SessionKey session;
+
+    /** As the last leader has reported it. */
+    private Seat.Status leaders = Seat.Status.EMPTY;
+
+    private long ledAt;
+
+    /** By cluster id: this instance never begins the generation with this number, or an earlier one. */
+    private final Map<Long, Long> ended = new LinkedHashMap<>();
+
+    private long ballot;
+    private long promisedAt;
+
+    ThisInstance(
+            Loop loop,
+            Host host,
+            Function<MemberId, Seat.Owner> owners,
+            RandomGenerator random,
+            String service,
+            String endpoint,
+            int levelMax) {
+        this.loop = loop;
+        this.host = host;
+        this.owners = owners;
+        this.random = random;
+        this.service = service;
+        this.levelMax = levelMax;
+        this.processId = random.nextLong();
+        this.id = newId(endpoint);
+        this.failedAt = loop.longAgo();
+        this.promisedAt = loop.longAgo();
+        this.ledAt = loop.now();
+    }
+
+    private MemberId newId(String endpoint) {
+        return new MemberId(endpoint, random.nextInt(1, Integer.MAX_VALUE));
+    }
+
+    // ---- what it is
+
+    MemberId id() {
+        return id;
+    }
+
+    String service() {
+        return service;
+    }
+
+    MemberProcess process() {
+        return new MemberProcess(id, processId, Objects.requireNonNullElse(identity, Platform.Identity.UNKNOWN));
+    }
+
+    @Nullable
+    Generation generation() {
+        return generation;
+    }
+
+    Report.Replica replica() {
+        return replica;
+    }
+
+    @Nullable
+    MemberId contact() {
+        return contact;
+    }
+
+    /** Those of the members that it has last heard of. */
+    Set<String> knownEndpoints() {
+        return Stream.concat(members.stream(), status().membership().members().stream())
+                .map(MemberId::endpoint)
+                .collect(Collectors.toSet());
+    }
+
+    long topRevision() {
+        return topRevision;
+    }
+
+    boolean isLeaving() {
+        return leaving != null;
+    }
+
+    boolean hasSeat() {
+        return seat != null;
+    }
+
+    Seat seat() {
+        return Objects.requireNonNull(seat, "this instance has no seat");
+    }
+
+    Seat.Status status() {
+        return replica == Report.Replica.NONE ? Seat.Status.EMPTY : seat().status();
+    }
+
+    Room room() {
+        return room;
+    }
+
+    /** Whether it would start a replica. */
+    boolean isWilling() {
+        return seat != null && !isLeaving() && obstacle().isEmpty();
+    }
+
+    /** Why its node does not work now; empty if it does. */
+    String failure() {
+        return seat == null ? whyNoSeat : loop.now() - failedAt < REST_MILLIS ? failure : "";
+    }
+
+    /** Why it can't take the data; empty if it can. Nobody could prove the end of a voter without an identity. */
+    String obstacle() {
+        if (!failure().isEmpty()) {
+            return failure();
+        }
+        if (identity == null) {
+            return "its platform has not described it yet" + (whyAnonymous.isEmpty() ? "" : ": " + whyAnonymous);
+        }
+        if (contact == null || replica != Report.Replica.NONE) {
+            return ""; // without a leader, it may have to begin with an empty state
+        }
+        return leaders.level() > levelMax
+                ? "the cluster is at feature level " + leaders.level() + ", but its version of Whatnot supports only "
+                        + levelMax + ". Run a newer version"
+                : room.lacksFor(leaders.stateBytes(), droppedBytes);
+    }
+
+    long millisWithoutLeader() {
+        return loop.now() - ledAt;
+    }
+
+    /** Whether it has sealed for a takeover within this time, and has had no leader since. */
+    boolean hasPromisedWithin(long millis) {
+        return loop.now() - promisedAt < millis;
+    }
+
+    Report report() {
+        Seat.Status status = status();
+        MemberId leader = replica == Report.Replica.RUNNING && id.equals(status.leader()) ? id : contact;
+        return new Report(
+                process(),
+                service,
+                generation,
+                replica,
+                status,
+                leader,
+                levelMax,
+                isLeaving(),
+                isWilling(),
+                ballot,
+                topRevision,
+                leaving == null ? null : leaving.from(loop.now()),
+                !room.shortage().isEmpty(),
+                obstacle(),
+                session);
+    }
+
+    // ---- what it learns
+
+    void identifiedAs(Platform.Identity known) {
+        identity = known;
+    }
+
+    void notIdentified(String why) {
+        whyAnonymous = why;
+    }
+
+    void has(Room measured) {
+        room = measured;
+    }
+
+    void sessionIs(SessionKey ofClient) {
+        session = ofClient;
+    }
+
+    void keepRevision(long revision) {
+        topRevision = Math.max(topRevision, revision);
+    }
+
+    void leave(LeaveTime time) {
+        leaving = time;
+    }
+
+    /** From now on it opens no further seat. */
+    void prepareToClose() {
+        isClosing = true;
+    }
+
+    /** A leader serves. If its generation is another, this instance's data is worthless. */
+    void inTouchWith(Report leader) {
+        Generation its = Objects.requireNonNull(leader.generation());
+        if (generation != null && !generation.isGroupOf(its)) {
+            if (replica != Report.Replica.NONE) {
+                drop("the cluster has gone on without it, led by " + leader.endpoint());
+            } else if (generation.clusterId() != its.clusterId()) {
+                drop("a new cluster has begun");
+            }
+        }
+        generation = its;
+        contact = leader.id();
+        leaders = leader.status();
+        ledAt = loop.now();
+        members = leader.status().membership().members().stream().sorted().toList();
+        promisedAt = loop.longAgo();
+        keepRevision(Math.max(its.firstRevision(), leader.topRevision()));
+        showTheWay();
+    }
+
+    /** This instance leads, and these are its members. */
+    void leads(Membership membership) {
+        ledAt = loop.now();
+        contact = null;
+        members = membership.members().stream().sorted().toList();
+    }
+
+    void outOfTouch() {
+        if (contact != null) {
+            contact = null;
+            showTheWay();
+        }
+    }
+
+    private void showTheWay() {
+        if (seat != null && replica == Report.Replica.NONE && generation != null) {
+            seat.pointTo(generation.clusterId(), contact, members);
+        }
+    }
+
+    // ---- its replica
+
+    void follow() {
+        LOG.debug("joining the cluster as {}", id);
+        replica = Report.Replica.RUNNING;
+        seat().follow(Objects.requireNonNull(generation));
+    }
+
+    /**
+     * Ends its part in a generation, unless it knows better.
+     *
+     * @param ending null at a founding
+     * @param newBallot 0 if the record decides between takeovers
+     * @return whether it has
+     */
+    boolean seal(@Nullable Generation ending, long newBallot, long plannedRevision) {
+        boolean knowsNewer = replica != Report.Replica.NONE
+                && (ending == null || Generations.isNewer(Objects.requireNonNull(generation), ending));
+        if (report().leader() != null || knowsNewer || (newBallot != 0 && newBallot <= ballot)) {
+            return false;
+        }
+        stopReplica();
+        if (ending != null) {
+            ended.merge(ending.clusterId(), ending.number(), Math::max);
+            if (ended.size() > CLUSTERS_MAX) {
+                ended.remove(ended.keySet().iterator().next());
+            }
+        }
+        ballot = Math.max(ballot, newBallot);
+        promisedAt = loop.now();
+        keepRevision(plannedRevision);
+        return true;
+    }
+
+    /** Never again votes or acknowledges in its generation, and keeps the data. */
+    void stopReplica() {
+        if (replica == Report.Replica.RUNNING) {
+            seat().seal();
+            replica = Report.Replica.SEALED;
+        }
+    }
+
+    /**
+     * Begins a generation as its only voter, unless another takeover has overtaken the one that chose it.
+     *
+     * @param ofBallot 0 if the record names it as the heir
+     * @return whether it has
+     */
+    boolean lead(MemberId heir, Generation next, long ofBallot) {
+        boolean isOvertaken = ofBallot == 0
+                ? ended.getOrDefault(next.clusterId(), 0L) >= next.number()
+                : ofBallot != ballot || !hasPromisedWithin(PROMISE_MILLIS);
+        boolean isOfOtherCluster = generation != null && generation.clusterId() != next.clusterId();
+        boolean hasBegun = generation != null && !isOfOtherCluster && generation.number() >= next.number();
+        if (!heir.equals(id) || isOvertaken || hasBegun || (isOfOtherCluster && replica != Report.Replica.NONE)) {
+            return false;
+        }
+        if (isOfOtherCluster) {
+            closeSeat(); // a seat has one cluster id
+            tryToOpen();
+        }
+        if (seat == null) {
+            return false;
+        }
+        stopReplica();
+        generation = next;
+        replica = Report.Replica.RUNNING;
+        contact = null;
+        keepRevision(next.firstRevision());
+        seat().lead(next);
+        return true;
+    }
+
+    /** Forgets term, vote and data, and so needs a new id. */
+    void drop(String why) {
+        if (replica != Report.Replica.NONE && !isLeaving()) {
+            LOG.info("This instance drops its copy of the data, and goes on as a client: {}.", why);
+        }
+        closeSeat();
+        id = newId(id.endpoint());
+        tryToOpen();
+    }
+
+    void failed(String why) {
+        LOG.error(
+                "the node in this process has stopped: {}. The instance goes on as a client, and offers itself again"
+                        + " in {} s",
+                why,
+                REST_MILLIS / 1_000);
+        if (seat != null) {
+            seat.distrustThreads();
+        }
+        failedAt = loop.now();
+        failure = "its node has stopped: " + why;
+        drop("its node has stopped");
+    }
+
+    // ---- its seat
+
+    void open() throws IOException {
+        seat = host.open(id, owners.apply(id));
+    }
+
+    /** Returns the problem; empty if there is a seat now, or none is needed. */
+    String tryToOpen() {
+        try {
+            if (seat == null && !isClosing) {
+                open();
+            }
+            return "";
+        } catch (IOException e) {
+            whyNoSeat = Loop.reason(e);
+            return whyNoSeat;
+        }
+    }
+
+    void closeSeat() {
+        Seat old = seat;
+        droppedBytes = Math.max(droppedBytes, status().stateBytes());
+        seat = null;
+        replica = Report.Replica.NONE;
+        if (old != null) {
+            old.close();
+        }
+    }
+}

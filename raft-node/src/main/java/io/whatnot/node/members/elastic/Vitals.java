@@ -1,0 +1,123 @@
+package io.whatnot.node.members.elastic;
+
+import io.whatnot.core.embedded.ElasticNode.Condition;
+import io.whatnot.node.members.elastic.seat.Host;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Looks at the host and at the instance each second, and publishes the instance's {@link Condition} to other threads. */
+final class Vitals {
+    private static final Logger LOG = LoggerFactory.getLogger(Vitals.class);
+
+    /** A new instance that has a leader has the data by then, unless something is wrong. */
+    private static final long QUIET_MILLIS = 30_000;
+
+    private static final long HUNG_MILLIS = 60_000;
+
+    private final Loop loop;
+    private final ThisInstance self;
+    private final Host host;
+    private final Trouble waiting;
+    private final Supplier<Optional<Steward>> steward;
+    private final Runnable changed;
+    private final Readiness readiness;
+    private final Watchdog watchdog;
+    private final Trouble unready;
+    private final Trouble damaged;
+    private volatile BooleanSupplier isClientCutOff = () -> false;
+    private volatile Condition condition = new Condition("it has no cluster yet", "", "", 0);
+    private @Nullable Long firstAnswerAt;
+    private int leadersCopies;
+    private volatile long lookedAt;
+    private volatile boolean isStopped;
+
+    /** @param changed runs when the replica was stopped */
+    Vitals(
+            Loop loop,
+            ThisInstance self,
+            Host host,
+            Trouble waiting,
+            Supplier<Optional<Steward>> steward,
+            Runnable changed) {
+        this.loop = loop;
+        this.self = self;
+        this.host = host;
+        this.waiting = waiting;
+        this.steward = steward;
+        this.changed = changed;
+        this.readiness = new Readiness(loop, self);
+        this.watchdog = new Watchdog(self);
+        this.unready = new Trouble(loop, problem -> LOG.warn("This instance is not ready: {}.", problem));
+        this.damaged = new Trouble(loop, problem -> LOG.error("This instance can't heal itself: {}.", problem));
+    }
+
+    /** For any thread. */
+    void watchClient(BooleanSupplier isCutOff) {
+        isClientCutOff = isCutOff;
+    }
+
+    /** For any thread, so it also tells of a loop that hangs. */
+    Condition condition() {
+        Condition last = condition;
+        return watchdog.isSuspicious() && !isStopped && loop.now() - lookedAt >= HUNG_MILLIS
+                ? new Condition(last.unready(), last.failure(), Watchdog.DAMAGE, last.copies())
+                : last;
+    }
+
+    /** Looks now, and from then on each second. */
+    void watch() {
+        if (isStopped) {
+            return;
+        }
+        loop.after(Watchdog.LOOK_MILLIS, this::watch);
+        lookedAt = loop.now();
+        String shortage = self.room().shortage();
+        self.has(host.room());
+        if (shortage.isEmpty() && !self.room().shortage().isEmpty()) {
+            LOG.info(
+                    "This instance gives up the lead and its copy if another can take them: {}.",
+                    self.room().shortage());
+        }
+        if (watchdog.look(readiness.holdsNow() && !isClientCutOff.getAsBoolean())) {
+            changed.run();
+        }
+        publish();
+        if (!condition.damage().isEmpty()) {
+            damaged.is(condition.damage());
+        }
+        boolean isOverdue = firstAnswerAt != null && loop.now() - firstAnswerAt >= QUIET_MILLIS;
+        if (isOverdue && !condition.unready().isEmpty() && self.contact() != null && !self.isLeaving()) {
+            unready.is(condition.unready());
+        }
+    }
+
+    /** The leader has answered a check-in. */
+    void heard(OtherInstances.Answer answer) {
+        Report leader = answer.report();
+        firstAnswerAt = firstAnswerAt == null ? loop.now() : firstAnswerAt;
+        leadersCopies = answer.copies() != 0
+                ? answer.copies()
+                : leader.status().membership().members().size();
+        readiness.heard(leader);
+        watchdog.heard(leader);
+        publish();
+    }
+
+    void publish() {
+        if (isStopped) {
+            return;
+        }
+        int own = self.replica() == Report.Replica.NONE ? 0 : 1;
+        int copies = steward.get().map(Steward::copies).orElse(self.contact() == null ? own : leadersCopies);
+        condition = new Condition(readiness.problem(waiting.text()), self.failure(), watchdog.damage(), copies);
+    }
+
+    void stop() {
+        isStopped = true;
+        condition = new Condition(condition.unready(), "", "", 0);
+    }
+}

@@ -1,0 +1,111 @@
+package io.whatnot.node.members.elastic;
+
+import io.whatnot.node.members.elastic.seat.Seat;
+import java.io.UncheckedIOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deals with an {@link OutOfMemoryError} of the application. It can end a thread of the node or leave its work half done,
+ * which a new seat mends. It can also leave a class unusable for the life of the JVM, which only a restart mends.
+ *
+ * <p>A replica in doubt is sealed, not dropped: the error may have hit all instances, and then one of them must go on with
+ * its log. Otherwise the leader removes it, and it joins again. This counts looks, so a process that stood still is not
+ * suspected.
+ */
+final class Watchdog {
+    private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
+
+    static final long LOOK_MILLIS = 1_000;
+
+    private static final long STUCK_LOOKS = CheckIns.STUCK_MILLIS / LOOK_MILLIS;
+    private static final int STUCK_LOOKS_AFTER_ERROR = 5;
+
+    /** For so long after the heap was full, that explains a fault. */
+    private static final int SUSPICIOUS_LOOKS = 60;
+
+    /** Longer than a recovery, and than a node that has failed needs to rest and to copy the data again. */
+    private static final int BROKEN_LOOKS = 90;
+
+    static final String DAMAGE = "its heap was full, and since then it has not worked for " + BROKEN_LOOKS
+            + " s. Restart it, with more heap and with -XX:+ExitOnOutOfMemoryError";
+
+    private final ThisInstance self;
+    private int exhaustions;
+    private volatile int suspiciousLooks;
+    private long applied;
+    private long leadersApplied;
+    private int stuckLooks;
+    private int brokenLooks;
+
+    Watchdog(ThisInstance self) {
+        this.self = self;
+    }
+
+    void heard(Report leader) {
+        leadersApplied = leader.status().appliedIndex();
+    }
+
+    /**
+     * Returns whether it has sealed the replica.
+     *
+     * @param works whether the instance has the role that it should have, and its client gets a session
+     */
+    boolean look(boolean works) {
+        boolean wasFull = self.room().exhaustions() > exhaustions;
+        exhaustions = self.room().exhaustions();
+        if (wasFull && !isSuspicious()) {
+            LOG.warn("the heap of this process was full. An OutOfMemoryError can break any library, so give it more"
+                    + " heap, and start Java with -XX:+ExitOnOutOfMemoryError");
+        }
+        suspiciousLooks = wasFull ? SUSPICIOUS_LOOKS : Math.max(0, suspiciousLooks - 1);
+
+        Seat.Status status = self.status();
+        boolean hasLeader = status.serves() || self.contact() != null;
+        brokenLooks = !works && (isSuspicious() || brokenLooks > 0) ? brokenLooks + 1 : 0;
+        stuckLooks = hasLeader && isBehind(status) && status.appliedIndex() == applied ? stuckLooks + 1 : 0;
+        applied = status.appliedIndex();
+
+        boolean isStuck = stuckLooks >= (isSuspicious() ? STUCK_LOOKS_AFTER_ERROR : STUCK_LOOKS);
+        boolean canBeSpared = status.membership().voters().size() >= Plan.SAFE_VOTERS;
+        if (self.replica() != Report.Replica.RUNNING || !(isStuck || (wasFull && canBeSpared))) {
+            return false;
+        }
+        if (isStuck) {
+            LOG.error(
+                    "this instance has applied no entry for {} s, although there are new ones; it stops its replica",
+                    stuckLooks);
+        }
+        stuckLooks = 0;
+        seal();
+        return true;
+    }
+
+    private void seal() {
+        self.seat().distrustThreads();
+        try {
+            self.stopReplica();
+        } catch (UncheckedIOException e) {
+            self.failed(Loop.reason(e));
+        }
+    }
+
+    /** A follower's log says nothing: its entries may be uncommitted because the leader is stuck. */
+    private boolean isBehind(Seat.Status status) {
+        if (status.serves()) {
+            return status.lastIndex() > status.appliedIndex();
+        }
+        // While the first snapshot arrives, nothing is applied.
+        return status.appliedIndex() > 0 && leadersApplied > status.appliedIndex() && status.leader() != null;
+    }
+
+    /** Whether the heap was full a short time before the last look. For any thread. */
+    boolean isSuspicious() {
+        return suspiciousLooks > 0;
+    }
+
+    /** Why only a restart helps; empty if none is needed. */
+    String damage() {
+        return brokenLooks < BROKEN_LOOKS ? "" : DAMAGE;
+    }
+}

@@ -1,0 +1,18 @@
+package io.whatnot.node.members.elastic.seat;
+
+import io.whatnot.node.raft.v1.ElasticMessages.InstanceRequest;
+import io.whatnot.node.raft.v1.ElasticMessages.InstanceResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** The requests between instances, members or not. No method blocks. */
+public interface InstanceCalls {
+    /**
+     * Calls the instance with this endpoint for clients. The future fails with a message for operators if nobody
+     * answers in time, or the other side is no instance of a cluster of this name, or has another secret.
+     */
+    CompletableFuture<InstanceResponse> call(String endpoint, InstanceRequest request, long timeoutMillis);
+
+    /** Sets the handler of the other instances' requests. It must not block. */
+    void answerWith(Function<InstanceRequest, CompletableFuture<InstanceResponse>> handler);
+}

@@ -1,0 +1,34 @@
+package io.whatnot.node.members.elastic.seat;
+
+/**
+ * What the application's process and machine have left for a copy of the data.
+ *
+ * @param stateBytesMax the largest state that the heap's size allows
+ * @param shortage what the host has lacked for some time, such as "its heap is 93 % full"; empty if nothing
+ * @param exhaustions how often the heap was so full that the JVM may have thrown an {@link OutOfMemoryError}
+ */
+public record Room(long stateBytesMax, long freeHeapBytes, long freeDiskBytes, String shortage, int exhaustions) {
+    public static final Room AMPLE = new Room(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, "", 0);
+
+    /**
+     * Why a state of this size does not fit, and the way out; empty if it fits.
+     *
+     * @param droppedBytes an earlier copy, which counts as used heap until the JVM collects it
+     */
+    public String lacksFor(long stateBytes, long droppedBytes) {
+        long fits = Math.min(stateBytesMax, freeHeapBytes / 4 * 3 + droppedBytes);
+        if (stateBytes > fits) {
+            return "the data takes " + size(stateBytes) + ", but its heap has room for " + size(fits)
+                    + ". Give it more heap (-Xmx), or delete elements";
+        }
+        // The next snapshot is written before the last one is deleted.
+        return stateBytes >= freeDiskBytes / 2
+                ? "snapshots need " + size(2 * stateBytes) + ", but its temporary folder has " + size(freeDiskBytes)
+                        + " free. Make room in java.io.tmpdir, make it writable, or name another folder in the setting data"
+                : "";
+    }
+
+    private static String size(long bytes) {
+        return (bytes < 10 << 20 ? (bytes >> 10) + " KiB" : (bytes >> 20) + " MiB");
+    }
+}

@@ -1,0 +1,146 @@
+package io.whatnot.node.port.etcd.server;
+
+import com.google.common.base.Throwables;
+import io.netty.handler.ssl.SslContext;
+import io.whatnot.core.engine.Engine;
+import io.whatnot.core.engine.base.HeapBudget;
+import io.whatnot.core.engine.keys.KeyService;
+import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.time.Scheduler;
+import io.whatnot.core.wire.Endpoints;
+import io.whatnot.node.access.Authenticator;
+import io.whatnot.node.access.NodeHosts;
+import io.whatnot.node.config.NodeConfig;
+import io.whatnot.node.net.BoundedListener;
+import io.whatnot.node.net.GrowingPool;
+import io.whatnot.node.net.NodeTransport;
+import io.whatnot.node.port.etcd.EtcdMethods;
+import io.whatnot.node.port.etcd.call.EtcdMethod;
+import io.whatnot.node.port.etcd.connection.Connections;
+import io.whatnot.node.port.etcd.json.HealthPages;
+import io.whatnot.node.port.etcd.json.JsonRoutes;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The port of {@code listen.etcd}, with everything that only a node with this setting has. */
+public final class EtcdPort implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(EtcdPort.class);
+
+    /** A double has room for every integer up to here. */
+    private static final long EXACT_REVISION_MAX = 1L << 53;
+
+    private static final long CHECK_MILLIS = 10_000;
+
+    /**
+     * The parts of the node that the port uses.
+     *
+     * @param version the version of Whatnot
+     */
+    public record Node(
+            Engine engine, EtcdMethods.Node methods, NodeTransport transport, NodeHosts hosts, String version) {}
+
+    private final ExecutorService encoders = new GrowingPool("whatnot-etcd-encoders", 1, 2);
+    private final Engine engine;
+    private final KeyService keys;
+    private final Scheduler scheduler;
+    private final Connections connections;
+    private final EtcdServer server;
+
+    /**
+     * Begins to listen.
+     *
+     * @throws IOException if the address can't be listened at; the message says what to do
+     */
+    public EtcdPort(NodeConfig config, NodeConfig.Etcd settings, Node node) throws IOException {
+        this.engine = node.engine;
+        this.keys = node.methods.keys();
+        this.scheduler = node.methods.scheduler();
+        this.connections = new Connections(
+                new Connections.Node(
+                        engine,
+                        new Authenticator(config.cluster(), node.hosts, node.methods.gatekeeper()),
+                        node.methods.gatekeeper(),
+                        config.tls() != null && config.tls().clientsShow(),
+                        keys::hasLostLeader,
+                        scheduler,
+                        encoders),
+                Connections.Limits.ofHeap(HeapBudget.own().heapBytes()));
+        try {
+            SslContext tls = EtcdServer.tls(node.transport.forClients());
+            List<EtcdMethod<?>> methods = new EtcdMethods(node.methods).all();
+            this.server = new EtcdServer(
+                    Endpoints.address(settings.listen()),
+                    tls,
+                    BoundedListener.forEtcd(config.connectionsMax(), engine::connectionRefused),
+                    connections,
+                    methods,
+                    new JsonRoutes(methods, pages(node)));
+        } catch (IOException e) {
+            encoders.shutdown();
+            throw new IOException(
+                    "can't listen for etcd's clients at " + settings.listen() + ": "
+                            + Throwables.getRootCause(e).getMessage()
+                            + ". Is etcd running there? Set listen.etcd to a free address of this machine, or remove it",
+                    e);
+        }
+        LOG.info(
+                "this node serves etcd's clients at {}, as {}; their keys are in the namespace {}",
+                settings.listen(),
+                settings.url(),
+                settings.namespace());
+        if (!config.logOnDisk()) {
+            LOG.warn("raft.log is memory, so keys can be lost when most nodes stop, and etcd's clients do not expect"
+                    + " that. Set raft.log to rocksdb unless the keys can be thrown away; see docs/etcd.md");
+        }
+        watchRevisions();
+    }
+
+    private JsonRoutes.Pages pages(Node node) {
+        BooleanSupplier isLearner = () -> node.methods.members().get().stream()
+                .anyMatch(member -> member.isLearner() && member.name().equals(node.methods.name()));
+        HealthPages health = new HealthPages(new HealthPages.Node(
+                this::problem,
+                () -> Optional.ofNullable(keys.obstacleToOwnReads()).map(Refused::message),
+                () -> keys.status().isFull(),
+                isLearner));
+        EtcdMetrics metrics = new EtcdMetrics(engine, keys, connections.outcomes(), isLearner);
+        return new JsonRoutes.Pages(EtcdMethods.VERSION, node.version, health, metrics.method(encoders));
+    }
+
+    private Optional<String> problem() {
+        return engine.problem()
+                .or(() -> engine.state().keys().space(keys.namespace()) != null
+                        ? Optional.empty()
+                        : Optional.of("it has no key namespace \"" + keys.namespace() + "\" yet; a call says why"));
+    }
+
+    /** Only a new epoch takes the revisions so far, and they never come back. */
+    private void watchRevisions() {
+        long revision = engine.state().revision();
+        if (revision > EXACT_REVISION_MAX) {
+            LOG.warn(
+                    "the revision {} is above 2^53. Clients of etcd that keep revisions in doubles, such as etcd3 from"
+                            + " npm and APISIX, lose digits and can miss events. Give them a new cluster; see docs/etcd.md",
+                    revision);
+        } else if (!encoders.isShutdown()) {
+            scheduler.schedule(CHECK_MILLIS, this::watchRevisions);
+        }
+    }
+
+    /** The counters for the node's status. */
+    public Map<String, Long> counters() {
+        return connections.counters();
+    }
+
+    @Override
+    public void close() {
+        server.close();
+        encoders.shutdown();
+    }
+}

@@ -1,0 +1,80 @@
+package io.whatnot.node.port.etcd.server;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import io.whatnot.node.port.etcd.connection.Connection;
+import io.whatnot.node.port.etcd.connection.Connections;
+import io.whatnot.node.port.etcd.grpc.GrpcConnection;
+import io.whatnot.node.port.etcd.grpc.GrpcMethods;
+import io.whatnot.node.port.etcd.json.JsonExchanges;
+import io.whatnot.node.port.etcd.json.JsonRoutes;
+import io.whatnot.node.port.etcd.json.JsonStream;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives a new connection to HTTP/2 or to HTTP/1.1, by its first bytes after TLS. */
+final class Front extends ByteToMessageDecoder {
+    private static final Logger LOG = LoggerFactory.getLogger(Front.class);
+
+    /** Each HTTP/2 connection begins so (RFC 9113, section 3.4). No method of HTTP/1.1 does. */
+    private static final int HTTP2_PREFACE = 'P' << 24 | 'R' << 16 | 'I' << 8 | ' ';
+
+    private static final long SILENT_SECONDS_MAX = 10;
+
+    private final @Nullable SslContext tls;
+    private final Connections connections;
+    private final GrpcMethods methods;
+    private final JsonRoutes routes;
+    private @Nullable Future<?> deadline;
+
+    Front(@Nullable SslContext tls, Connections connections, GrpcMethods methods, JsonRoutes routes) {
+        this.tls = tls;
+        this.connections = connections;
+        this.methods = methods;
+        this.routes = routes;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        if (tls != null) {
+            context.pipeline().addBefore(context.name(), null, tls.newHandler(context.alloc()));
+        }
+        deadline = context.executor().schedule(() -> context.close(), SILENT_SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> nothing) {
+        if (bytes.readableBytes() < Integer.BYTES || !context.channel().isActive()) {
+            return;
+        }
+        SslHandler secured = context.pipeline().get(SslHandler.class);
+        Connection connection = connections.add(
+                context.channel(), secured == null ? null : secured.engine().getSession());
+        if (bytes.getInt(bytes.readerIndex()) == HTTP2_PREFACE) {
+            GrpcConnection.serve(context.channel(), connection, methods, JsonStream.server(connection, routes));
+        } else {
+            JsonExchanges.serve(context.channel(), connection, routes);
+        }
+        context.pipeline().remove(this); // this passes the bytes on
+    }
+
+    @Override
+    protected void handlerRemoved0(ChannelHandlerContext context) {
+        if (deadline != null) {
+            deadline.cancel(false);
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        LOG.debug("the connection of an etcd client failed before its first request: {}", cause.toString());
+        context.close();
+    }
+}

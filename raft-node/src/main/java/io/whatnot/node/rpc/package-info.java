@@ -1,7 +1,0 @@
-/** The node's gRPC server for clients. */
-@NullMarked
-@Internal
-package io.whatnot.node.rpc;
-
-import io.whatnot.core.annotation.Internal;
-import org.jspecify.annotations.NullMarked;

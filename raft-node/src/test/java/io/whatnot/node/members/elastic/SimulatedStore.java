@@ -1,0 +1,73 @@
+package io.whatnot.node.members.elastic;
+
+import io.whatnot.core.platform.Platform;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** A record whose reads may be stale, and whose writes may take effect late, without an answer. */
+final class SimulatedStore implements Platform.RecordStore {
+    private final World world;
+    private final List<Optional<Version>> history = new ArrayList<>(List.of(Optional.empty()));
+    boolean isFlaky;
+
+    SimulatedStore(World world) {
+        this.world = world;
+    }
+
+    private Optional<Version> current() {
+        return history.get(history.size() - 1);
+    }
+
+    ClusterRecord record() {
+        try {
+            return ClusterRecord.parse(current().orElseThrow().text());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    void set(@Nullable String text) {
+        history.add(Optional.ofNullable(text).map(some -> new Version(some, "v" + history.size())));
+    }
+
+    @Override
+    public Optional<Version> read() throws IOException {
+        world.requirePlatform();
+        return flakes() ? history.get(Math.max(0, history.size() - 1 - world.random.nextInt(4))) : current();
+    }
+
+    @Override
+    public boolean create(String text) throws IOException {
+        return write(Optional.empty(), text);
+    }
+
+    @Override
+    public boolean replace(Version read, String text) throws IOException {
+        return write(Optional.of(read), text);
+    }
+
+    private boolean write(Optional<Version> expected, String text) throws IOException {
+        world.requirePlatform();
+        if (flakes()) {
+            world.clock.schedule(world.random.nextInt(3_000), () -> setIf(expected, text));
+            throw new IOException("the answer is lost");
+        }
+        return setIf(expected, text);
+    }
+
+    private boolean setIf(Optional<Version> expected, String text) {
+        boolean isExpected = current().equals(expected);
+        if (isExpected) {
+            set(text);
+        }
+        return isExpected;
+    }
+
+    private boolean flakes() {
+        return isFlaky && world.random.nextInt(3) == 0;
+    }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.whatnot.node.raft.gossip;
-
-import org.jspecify.annotations.NullMarked;
