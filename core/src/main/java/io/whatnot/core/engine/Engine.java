@@ -1,7 +1,6 @@
 package io.whatnot.core.engine;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.whatnot.core.engine.base.AccessGate;
 import io.whatnot.core.engine.base.AccessMemory;
 import io.whatnot.core.engine.base.Answer;
@@ -9,25 +8,17 @@ import io.whatnot.core.engine.base.Counters;
 import io.whatnot.core.engine.base.Counters.Counter;
 import io.whatnot.core.engine.base.HeapBudget;
 import io.whatnot.core.engine.base.ReplicatedLog;
-import io.whatnot.core.engine.ingress.Admission;
 import io.whatnot.core.engine.ingress.ControlHub;
 import io.whatnot.core.engine.ingress.DirectCalls;
 import io.whatnot.core.engine.ingress.LeaderLink;
 import io.whatnot.core.engine.ingress.RequestHandler;
 import io.whatnot.core.engine.keys.KeyService;
-import io.whatnot.core.engine.leader.AccessBeginner;
-import io.whatnot.core.engine.leader.ClusterClock;
-import io.whatnot.core.engine.leader.ClusterTicker;
-import io.whatnot.core.engine.leader.FeatureLevelCoordinator;
-import io.whatnot.core.engine.leader.LeaderActivation;
-import io.whatnot.core.engine.leader.MemoryLimit;
-import io.whatnot.core.engine.leader.Proposer;
+import io.whatnot.core.engine.leader.LeaderTerm;
+import io.whatnot.core.engine.leader.Leadership;
+import io.whatnot.core.engine.leader.NodeParts;
 import io.whatnot.core.engine.leader.StoredTtl;
-import io.whatnot.core.engine.leader.TtlSharing;
 import io.whatnot.core.engine.observe.AuditTrail;
 import io.whatnot.core.engine.observe.ObserverFault;
-import io.whatnot.core.engine.observe.Observers;
-import io.whatnot.core.engine.observe.Observers.Observer;
 import io.whatnot.core.engine.observe.QueueLog;
 import io.whatnot.core.engine.observe.RecoveryProgress;
 import io.whatnot.core.engine.observe.RequestStatistics;
@@ -40,23 +31,16 @@ import io.whatnot.core.engine.watch.Histories;
 import io.whatnot.core.engine.watch.WatchControl;
 import io.whatnot.core.engine.watch.WatchHub;
 import io.whatnot.core.engine.watch.WatchSink;
-import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Request;
-import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Tracing;
-import io.whatnot.core.model.UnsupportedException;
-import io.whatnot.core.protocol.EntryCodec;
 import io.whatnot.core.protocol.v1.V1;
-import io.whatnot.core.state.Applied;
 import io.whatnot.core.state.Settings;
 import io.whatnot.core.state.State;
-import io.whatnot.core.state.UnsupportedLevelException;
 import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.state.session.Session;
 import io.whatnot.core.time.Scheduler;
-import io.whatnot.core.wire.ClusterId;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
 import io.whatnot.core.wire.Peer;
@@ -66,16 +50,15 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A node without its transport and consensus: connects the state machine to a log and to client streams.
  *
  * <p>{@link ControlHub} receives a request. {@link RequestHandler} checks it and, on a follower, forwards it through
- * {@link LeaderLink}. On the leader, {@link Proposer} puts it into an entry. On every node, the log passes the entry to
- * {@link #applied}, where the state machine executes it. The answer then goes to the caller, pushes go to the sessions
- * attached to this node, and events go to {@link WatchHub}. {@link Reader} handles reads.
+ * {@link LeaderLink}. On the leader, the {@link LeaderTerm} puts it into an entry. On every node, the log passes the
+ * entry to the {@link Applier}, where the state machine executes it. The answer then goes to the caller, pushes go to the
+ * sessions attached to this node, and events go to {@link WatchHub}. {@link Reader} handles reads.
  */
 public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     /**
@@ -108,37 +91,23 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     private final Options options;
     private final ReplicatedLog log;
     private final Scheduler scheduler;
+    private final Executor watches;
     private final NamespaceStateMachine machine;
     private final Counters counters = new Counters();
     private final RequestStatistics requests = new RequestStatistics();
     private final UnreadBytes unread = new UnreadBytes(HeapBudget.own().unreadBytes());
-    private final StoredTtl storedTtl;
-    private final TtlSharing ttlSharing;
-    private final LeaderActivation activation;
     private final AccessGate accessGate = new AccessGate();
-    private final AccessBeginner accessBeginner;
-    private final ClusterClock clock;
-    private final ClusterTicker ticker;
-    private final RecoveryProgress recovery;
-    private final FeatureLevelCoordinator levelCoordinator;
-    private final MemoryLimit memory;
-    private final Proposer proposer;
+    private final StoredTtl storedTtl;
+    private final Leadership leadership;
     private final CatchUp catchUp;
     private final WaitHistory waits;
     private final LastKnownState lastKnown;
-    private final Reader reader;
     private final LeaderLink link;
     private final ControlHub controlHub;
     private final WatchHub watchHub;
     private final DirectCalls directCalls;
-    private final Executor watches;
-    private volatile @Nullable KeyService keys;
-    private volatile @Nullable QueueLog queueLog;
-    private volatile @Nullable AuditTrail auditTrail;
-    private volatile Observers observers = new Observers(counters, ObserverFault.NONE);
-    private volatile long appliedIndex;
-    /** See {@link #hideUntil}; 0 if nothing is hidden. */
-    private volatile long hiddenUntilEpoch;
+    private final Applier applier;
+    private final NodeView view;
 
     /**
      * Creates an engine, which is idle until {@link #start} is called.
@@ -155,38 +124,27 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         this.log = log;
         this.scheduler = scheduler;
         this.machine = new NamespaceStateMachine(Settings.DEFAULT, options.levelMax);
-        this.clock = new ClusterClock(scheduler, options.electionTimeoutMillis);
-        this.recovery = RecoveryProgress.loggedOn(reads);
-        HeldStates heldStates = new HeldStates(scheduler);
-        this.proposer = new Proposer(log, clock, scheduler);
         this.storedTtl = new StoredTtl(machine, log, scheduler);
-        this.ttlSharing = new TtlSharing(machine, log, storedTtl, proposer, scheduler);
-        this.ticker = new ClusterTicker(clock, proposer, scheduler);
-        this.levelCoordinator =
-                new FeatureLevelCoordinator(options.endpoint, options.levelMax, log, machine, proposer, scheduler);
-        this.activation = new LeaderActivation(machine, log, storedTtl, levelCoordinator, scheduler, this::serve);
-        this.accessBeginner = new AccessBeginner(accessGate, machine, log, proposer, scheduler);
-        this.memory = new MemoryLimit(options.endpoint, log, scheduler);
+        NodeParts node = new NodeParts(
+                options.endpoint,
+                options.levelMax,
+                options.electionTimeoutMillis,
+                machine,
+                log,
+                scheduler,
+                storedTtl,
+                accessGate,
+                this::auditTrail);
+        this.leadership = new Leadership(node, new Role());
+        HeldStates heldStates = new HeldStates(scheduler);
         this.catchUp = new CatchUp(machine, log, scheduler, reads);
         this.waits = new WaitHistory(
                 options.endpoint, machine.state(), HeapBudget.own().waitHistoryBytes(), InstantSource.system());
         this.lastKnown = new LastKnownState(
                 machine, log, this::hasCaughtUp, scheduler, reads, options.levelMax, options.electionTimeoutMillis);
-        this.reader = new Reader(machine, log, ticker, clock, heldStates, waits, catchUp, lastKnown, accessGate, reads);
+        Reader reader = new Reader(machine, log, leadership, heldStates, waits, catchUp, lastKnown, accessGate, reads);
         this.link = new LeaderLink(options.clusterName, log::clusterId, machine, peers, counters);
-        RequestHandler handler = new RequestHandler(
-                options.levelMax,
-                machine,
-                proposer,
-                ticker,
-                new Admission(scheduler),
-                memory,
-                ttlSharing,
-                levelCoordinator,
-                accessGate,
-                log,
-                link,
-                () -> auditTrail);
+        RequestHandler handler = new RequestHandler(options.levelMax, machine, leadership, accessGate, log, link);
         this.controlHub = new ControlHub(
                 options.clusterName, log::clusterId, machine, handler, reader, catchUp, counters, scheduler, unread);
         this.directCalls = new DirectCalls(handler, reader, catchUp, counters, scheduler);
@@ -203,16 +161,38 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 scheduler,
                 unread,
                 watches);
+        Parts parts = new Parts(
+                log,
+                machine,
+                counters,
+                requests,
+                accessGate,
+                storedTtl,
+                leadership,
+                catchUp,
+                lastKnown,
+                waits,
+                controlHub,
+                watchHub,
+                options.clusterName,
+                options.levelMax,
+                options.electionTimeoutMillis);
+        this.applier = new Applier(parts, RecoveryProgress.loggedOn(reads));
+        this.view = new NodeView(parts, applier);
+    }
+
+    private @Nullable AuditTrail auditTrail() {
+        return applier.auditTrail();
     }
 
     /** Sets the log that records every change to a lock queue. Call before {@link #start}. */
     public void logQueues(QueueLog to) {
-        queueLog = to;
+        applier.logQueues(to);
     }
 
     /** Sets the audit trail. Call before {@link #start}. Nothing is recorded without access control. */
     public void audit(AuditTrail to) {
-        auditTrail = to;
+        applier.audit(to);
     }
 
     /** Enables tracing for requests whose clients ask for it. */
@@ -230,7 +210,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
 
     /** Injects a fault into the observers of the state machine, for tests. Call before {@link #start}. */
     public void plant(ObserverFault fault) {
-        observers = new Observers(counters, fault);
+        applier.plant(fault);
     }
 
     /** Starts applying entries and answering calls. */
@@ -257,11 +237,11 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
 
     /** Begins to serve a key namespace, and creates it if necessary. Call at most once, after {@link #start}. */
     public KeyService keys(String namespace) {
-        if (keys != null) {
+        if (applier.keys() != null) {
             throw new IllegalStateException("a node serves only one key namespace");
         }
-        KeyService service = new KeyService(namespace, new KeyNode(), directCalls, scheduler, watches);
-        keys = service;
+        KeyService service = new KeyService(namespace, view, directCalls, scheduler, watches);
+        applier.serveKeys(service);
         service.leaderIsKnown(!controlHub.leader().getEndpoint().isEmpty());
         service.start();
         return service;
@@ -324,35 +304,12 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
 
     /** This node's status, without the cluster members, which the caller must add. */
     public V1.StatusReply.Builder status() {
-        State state = machine.state();
-        V1.Leader leader = controlHub.leader();
-        V1.StatusReply.Builder status = StatusFigures.of(state)
-                .setCluster(options.clusterName)
-                .setClusterId(ClusterId.text(log.clusterId()))
-                .setLeader(leader)
-                .setWaitsFor(log.waitsFor())
-                .setRole(leader.getHere() ? "leader" : leader.getEndpoint().isEmpty() ? "no leader known" : "follower")
-                .setTerm(ticker.term())
-                .setAppliedIndex(appliedIndex)
-                .setRecoveryLeftMillis(RecoveryProgress.leftMillis(state, timeMillis()))
-                .setRecoveryBoundMillis(ttlSharing.recoveryBoundMillis())
-                .setStateBytesMax(Math.min(state.settings().stateBytesMax(), memory.stateBytesMax()))
-                .setFeatureLevelMax(options.levelMax)
-                .setConnections(controlHub.connectionCount())
-                .setWatches(watchHub.watchCount());
-        lastKnown.describe(status);
-        KeyService service = keys;
-        return status.putAllCounters(counters.all())
-                .putCounters("commits", requests.commits().count())
-                .putCounters("commit_micros", requests.commits().sumMicros())
-                .putCounters("key_watches", service == null ? 0 : service.watchCount())
-                .putCounters("watches_behind", watchHub.behindCount())
-                .putCounters("watch_revisions_behind", watchHub.revisionsBehind());
+        return view.status();
     }
 
     /** The cluster time: exact on the leader, and that of the last applied entry on other nodes. */
     public long timeMillis() {
-        return Math.max(clock.now(), machine.state().timeMillis());
+        return view.timeMillis();
     }
 
     /** Statistics of the requests that this node has proposed. */
@@ -367,23 +324,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
 
     /** A human-readable reason why this node cannot serve clients now; empty if it can. */
     public Optional<String> problem() {
-        boolean knowsLeader = !controlHub.leader().getEndpoint().isEmpty();
-        String waitsFor = log.waitsFor();
-        if (!knowsLeader && !waitsFor.isEmpty()) {
-            return Optional.of(waitsFor);
-        }
-        if (knowsLeader && !log.hasReplica()) {
-            return Optional.empty();
-        }
-        if (!hasCaughtUp()) {
-            return Optional.of("it has started and has not caught up with the other nodes yet");
-        }
-        if (!knowsLeader) {
-            return Optional.of("it knows no leader: too few nodes can reach each other, or they are electing one");
-        }
-        return machine.state().isRecovering()
-                ? Optional.of("the cluster has lost its memory, and waits for clients to reclaim their leases")
-                : Optional.empty();
+        return view.problem();
     }
 
     /** This node's current state. */
@@ -400,182 +341,32 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
 
     @Override
     public void applied(long index, ByteString entry, ReplicatedLog.@Nullable Context context) {
-        // The leader decoded the requests on receipt. Its entry equals the entry that the other nodes decode.
-        Entry decoded = context instanceof Proposer.Batch own ? own.entry() : decode(index, entry);
-        Applied applied = machine.apply(decoded);
-        appliedIndex = index;
-        lastKnown.applied(index);
-        State state = machine.state();
-        counters.count(Counter.ENTRIES_APPLIED);
-        counters.add(Counter.REQUESTS_APPLIED, decoded.requests().size());
-        if (hiddenUntilEpoch != 0) {
-            if (state.epoch() >= hiddenUntilEpoch) {
-                hiddenUntilEpoch = 0;
-                skippedTo(index, state);
-            }
-            return;
-        }
-        observers.tell(
-                Observer.WATCHES, index, applied, () -> watchHub.applied(applied), () -> watchHub.restored(state));
-        // Before the answers, so that a client finds its own wait.
-        observers.tell(
-                Observer.WAITS,
-                index,
-                applied,
-                () -> waits.applied(applied, state, !hasCaughtUp()),
-                () -> waits.skippedTo(state, !hasCaughtUp()));
-        controlHub.holdReplies();
-        if (context instanceof Proposer.Batch batch) {
-            observers.tell(
-                    Observer.ANSWERS,
-                    index,
-                    applied,
-                    () -> batch.applied(applied.results(), applied.timeMillis()),
-                    batch::failed);
-        }
-        observers.tell(
-                Observer.PUSHES, index, applied, () -> controlHub.applied(applied), () -> controlHub.restored(state));
-        controlHub.sendReplies();
-        if (context instanceof Proposer.Batch batch) {
-            Runnable count = () -> requests.applied(decoded.requests(), applied, batch.ageNanos());
-            observers.tell(Observer.STATISTICS, index, applied, count, () -> {}); // missed counts stay lost
-        }
-        QueueLog steps = queueLog;
-        if (steps != null) {
-            observers.tell(
-                    Observer.QUEUE_LOG,
-                    index,
-                    applied,
-                    () -> {
-                        if (!steps.applied(index, decoded, applied)) {
-                            counters.count(Counter.QUEUE_LOG_LEFT_OUT);
-                        }
-                    },
-                    () -> {
-                        steps.leaveOut();
-                        counters.count(Counter.QUEUE_LOG_LEFT_OUT);
-                    });
-        }
-        AuditTrail trail = auditTrail;
-        if (trail != null) {
-            observers.tell(
-                    Observer.AUDIT,
-                    index,
-                    applied,
-                    () -> {
-                        if (!trail.applied(decoded, applied, state.access())) {
-                            counters.count(Counter.AUDIT_LEFT_OUT);
-                        }
-                    },
-                    () -> {
-                        trail.leaveOut(applied.senders().size());
-                        counters.count(Counter.AUDIT_LEFT_OUT);
-                    });
-        }
-        if (!applied.accessChanges().isEmpty()) {
-            Runnable tell = () -> accessGate.remember(state);
-            observers.tell(Observer.ACCESS, index, applied, tell, tell);
-        }
-        withKeys(service -> service.executed(decoded.requests(), applied.results()));
-        tellOfState(index, applied, state);
-    }
-
-    private Entry decode(long index, ByteString entry) {
-        try {
-            return EntryCodec.decode(entry);
-        } catch (UnsupportedException e) {
-            throw new UnsupportedLevelException("entry " + index + " is from a newer version: " + e.getMessage()
-                    + "; the software of this node supports feature levels up to " + options.levelMax
-                    + ": start the node with a newer version");
-        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-            throw new IllegalStateException(
-                    "this node's software can't read entry " + index + " of the log, although the leader accepted it: "
-                            + e.getMessage()
-                            + "; start this node with the version that the other nodes run",
-                    e);
-        }
-    }
-
-    /** Notifies the observers that need only the current state. */
-    private void tellOfState(long index, Applied applied, State state) {
-        Runnable reads = () -> catchUp.applied(state);
-        Runnable deadlines = () -> ticker.applied(RecoveryProgress.nextTickMillis(state));
-        observers.tell(Observer.READS, index, applied, reads, reads);
-        KeyService service = keys;
-        if (service != null) {
-            observers.tell(
-                    Observer.KEYS,
-                    index,
-                    applied,
-                    () -> service.applied(state, applied),
-                    () -> service.restored(state));
-        }
-        observers.tell(Observer.DEADLINES, index, applied, deadlines, deadlines);
-        observers.tell(Observer.LEADERSHIP, index, applied, activation::applied, activation::applied);
-        if (hasCaughtUp()) {
-            recovery.applied(state);
-        }
+        applier.applied(index, entry, context);
     }
 
     @Override
-    public void leading(long term, ReplicatedLog.@Nullable Reforming reforming) {
-        link.leaderIs(null);
-        lastKnown.knowsLeader(true);
-        activation.begin(term, reforming);
+    public void restored(long index, State state) {
+        applier.restored(index, state);
     }
 
     @Override
     public void hideUntil(long epoch) {
-        if (machine.state().epoch() < epoch) {
-            hiddenUntilEpoch = epoch;
-            catchUp.undo();
-        }
+        applier.hideUntil(epoch);
     }
 
     @Override
-    public boolean isServing() {
-        return activation.isServing();
-    }
-
-    /** Starts serving clients as the leader of the given term. */
-    private void serve(long term) {
-        State state = machine.state();
-        catchUp.done(); // a leader has applied all earlier entries
-        // The time of a new cluster begins with 1: 0 stands for none.
-        ticker.start(term, Math.max(1, state.timeMillis()), RecoveryProgress.nextTickMillis(state));
-        levelCoordinator.start(term);
-        accessBeginner.start(term);
-        memory.start(term);
-        waits.leaderIsKnown(true);
-        ttlSharing.start(term);
-        controlHub.leaderIs(V1.Leader.newBuilder()
-                .setEndpoint(options.endpoint)
-                .setHere(true)
-                .build());
-        withKeys(service -> service.leaderIsKnown(true));
+    public void leading(long term, ReplicatedLog.@Nullable Reforming reforming) {
+        leadership.leading(term, reforming);
     }
 
     @Override
     public void following(@Nullable String leader) {
-        activation.end();
-        levelCoordinator.stop();
-        accessBeginner.stop();
-        memory.stop();
-        ttlSharing.stop();
-        ticker.stop();
-        lastKnown.knowsLeader(leader != null);
-        link.leaderIs(leader);
-        waits.leaderIsKnown(leader != null);
-        controlHub.leaderIs(
-                V1.Leader.newBuilder().setEndpoint(leader == null ? "" : leader).build());
-        withKeys(service -> service.leaderIsKnown(leader != null));
+        leadership.following(leader);
     }
 
-    private void withKeys(Consumer<KeyService> action) {
-        KeyService service = keys;
-        if (service != null) {
-            action.accept(service);
-        }
+    @Override
+    public boolean isServing() {
+        return !leadership.awaitsEpoch();
     }
 
     @Override
@@ -597,36 +388,15 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     @Override
     public void died(ReplicatedLog.SessionKey session) {
         Session open = machine.state().sessions().get(session.secret());
-        if (open != null) {
-            proposer.close(open.id());
+        LeaderTerm term = leadership.serving();
+        if (open != null && term != null) {
+            term.closeSession(open.id());
         }
     }
 
     @Override
     public State image() {
         return machine.state();
-    }
-
-    @Override
-    public void restored(long index, State state) {
-        machine.restore(state);
-        lastKnown.applied(index);
-        appliedIndex = index;
-        if (hiddenUntilEpoch == 0) {
-            skippedTo(index, state);
-        }
-    }
-
-    /** Tells the observers of a state whose entries they have not seen. */
-    private void skippedTo(long index, State state) {
-        observers.recover(Observer.WATCHES, index, () -> watchHub.restored(state));
-        observers.recover(Observer.WAITS, index, () -> waits.skippedTo(state, !hasCaughtUp()));
-        observers.recover(Observer.PUSHES, index, () -> controlHub.restored(state));
-        observers.recover(Observer.READS, index, () -> catchUp.applied(state));
-        observers.recover(Observer.KEYS, index, () -> withKeys(service -> service.restored(state)));
-        observers.recover(Observer.DEADLINES, index, () -> ticker.applied(RecoveryProgress.nextTickMillis(state)));
-        observers.recover(Observer.LEADERSHIP, index, activation::applied);
-        observers.recover(Observer.ACCESS, index, () -> accessGate.remember(state));
     }
 
     @Override
@@ -637,64 +407,52 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
     /** Stops the engine. Calls in flight are not answered. */
     @Override
     public void close() {
-        withKeys(KeyService::close);
+        applier.withKeys(KeyService::close);
         catchUp.close();
         lastKnown.close();
         log.close();
-        activation.end();
-        levelCoordinator.stop();
-        accessBeginner.stop();
-        memory.stop();
-        ttlSharing.stop();
-        ticker.stop();
+        leadership.close();
         link.leaderIs(null);
     }
 
-    private final class KeyNode implements KeyService.Node {
+    /** Tells the parts who leads. */
+    private final class Role implements Leadership.Listener {
         @Override
-        public State state() {
-            return machine.state();
+        public void elected() {
+            link.leaderIs(null);
+            lastKnown.knowsLeader(true);
         }
 
         @Override
-        public boolean hasCaughtUp() {
-            return Engine.this.hasCaughtUp();
+        public void isCurrent() {
+            catchUp.done();
         }
 
         @Override
-        public Result.@Nullable Refused obstacle() {
-            if (!hasCaughtUp()) {
-                return catchUp.refusal(0);
-            }
-            return accessGate.isClosed(machine.state())
-                    ? (Result.Refused) Answer.accessAwaited().result()
-                    : null;
+        public void serves() {
+            announce(
+                    V1.Leader.newBuilder()
+                            .setEndpoint(options.endpoint)
+                            .setHere(true)
+                            .build(),
+                    true);
         }
 
         @Override
-        public String leader() {
-            return controlHub.leader().getEndpoint();
+        public void follows(@Nullable String leader) {
+            lastKnown.knowsLeader(leader != null);
+            link.leaderIs(leader);
+            announce(
+                    V1.Leader.newBuilder()
+                            .setEndpoint(leader == null ? "" : leader)
+                            .build(),
+                    leader != null);
         }
 
-        @Override
-        public long term() {
-            return log.term();
-        }
-
-        @Override
-        public long appliedIndex() {
-            return appliedIndex;
-        }
-
-        @Override
-        public boolean isFull() {
-            State state = machine.state();
-            return state.isFull() || !memory.allHaveRoomForElements(state);
-        }
-
-        @Override
-        public long electionTimeoutMillis() {
-            return options.electionTimeoutMillis;
+        private void announce(V1.Leader leader, boolean isKnown) {
+            waits.leaderIsKnown(isKnown);
+            controlHub.leaderIs(leader);
+            applier.withKeys(service -> service.leaderIsKnown(isKnown));
         }
     }
 }

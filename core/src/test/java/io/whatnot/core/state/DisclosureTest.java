@@ -3,7 +3,6 @@ package io.whatnot.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.engine.ScriptedLog;
-import io.whatnot.core.engine.VirtualScheduler;
 import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.engine.leader.MemoryLimit;
 import io.whatnot.core.model.AdminCommand;
@@ -135,7 +134,7 @@ class DisclosureTest {
         root.put("/secret", "a long value");
         ScriptedLog full = new ScriptedLog();
         full.memory = new ReplicatedLog.Memory(1L << 30, 0, 99);
-        MemoryLimit limit = new MemoryLimit("here", full, new VirtualScheduler());
+        MemoryLimit limit = new MemoryLimit("here", full, List.of());
         Command shorter = root.putting("/secret", "x", 0, false, Condition.NONE);
 
         assertThat(limit.refuse(root.request(shorter), machine.state())).isNull();

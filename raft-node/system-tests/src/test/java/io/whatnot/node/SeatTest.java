@@ -147,7 +147,7 @@ final class SeatTest {
         }
 
         @Override
-        public CompletableFuture<Boolean> keepTtl(long millis) {
+        public CompletableFuture<Boolean> keepTtl(long term, long millis) {
             return CompletableFuture.completedFuture(true);
         }
 

@@ -8,12 +8,12 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface RecordKeeper {
     /**
-     * Sets the time for which a later recovery waits, up or down. Calls take effect in their order, and never in a later
-     * term than that of the call. Once a call has succeeded, no call of an earlier term takes effect.
+     * Sets the time for which a later recovery waits, up or down. Calls take effect in their order, and only while this
+     * node leads in the given term. Once a call has succeeded, no call of an earlier term takes effect.
      *
      * @return true once the record has it; false if that can't be ensured now, or if there is no record
      */
-    CompletableFuture<Boolean> keepTtl(long millis);
+    CompletableFuture<Boolean> keepTtl(long term, long millis);
 
     /**
      * Makes each later loss of memory begin a higher epoch than that of this revision.

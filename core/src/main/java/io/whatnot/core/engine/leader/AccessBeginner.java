@@ -7,10 +7,8 @@ import io.whatnot.core.engine.base.UserList;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.User;
-import io.whatnot.core.protocol.RequestCodec;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.commands.NamespaceStateMachine;
-import io.whatnot.core.time.Scheduler;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>The leader may have missed the last changes before a loss. So it asks all voters for their lists of users, and
  * installs the newest.
  */
-public final class AccessBeginner {
+final class AccessBeginner {
     private static final Logger LOG = LoggerFactory.getLogger(AccessBeginner.class);
 
     /** The retry interval until access control has started. */
@@ -37,65 +35,44 @@ public final class AccessBeginner {
     private final NamespaceStateMachine machine;
     private final ReplicatedLog log;
     private final Proposer proposer;
-    private final Scheduler scheduler;
+    private final TermLoop loop;
     private final AccessGate gate;
-    private long term;
 
-    public AccessBeginner(
-            AccessGate gate, NamespaceStateMachine machine, ReplicatedLog log, Proposer proposer, Scheduler scheduler) {
-        this.gate = gate;
-        this.machine = machine;
-        this.log = log;
+    AccessBeginner(NodeParts node, TermLoop loop, Proposer proposer) {
+        this.gate = node.accessGate();
+        this.machine = node.machine();
+        this.log = node.log();
         this.proposer = proposer;
-        this.scheduler = scheduler;
+        this.loop = loop;
     }
 
-    /** This node leads. A second call for the same term has no effect. */
-    public void start(long term) {
-        synchronized (this) {
-            if (term == this.term) {
-                return;
-            }
-            this.term = term;
-        }
+    void start() {
         AccessMemory memory = gate.memory();
         State state = machine.state();
         if (memory == null) {
             return;
         }
         if (gate.isClosed(state)) {
-            poll(term, memory, poll -> begin(term, choose(poll, memory, state)));
-        } else if (state.epoch() == term) {
-            poll(term, memory, poll -> warnIfOutdated(poll, state));
+            poll(memory, poll -> begin(choose(poll, memory, state)));
+        } else if (state.epoch() == loop.term()) {
+            poll(memory, poll -> warnIfOutdated(poll, state));
         }
     }
 
-    /** Called when this node is no longer the leader. */
-    public synchronized void stop() {
-        term = 0;
+    private void poll(AccessMemory memory, Consumer<UserPoll> then) {
+        long deadline = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+        ask(new UserPoll(memory.remembered()), deadline, then);
     }
 
-    private synchronized boolean leadsIn(long asked) {
-        return term == asked;
-    }
-
-    private void poll(long inTerm, AccessMemory memory, Consumer<UserPoll> then) {
-        long deadline = scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
-        ask(inTerm, new UserPoll(memory.remembered()), deadline, then);
-    }
-
-    private void ask(long inTerm, UserPoll poll, long deadlineNanos, Consumer<UserPoll> then) {
-        log.askUsers(answers -> {
-            if (!leadsIn(inTerm)) {
-                return;
-            }
+    private void ask(UserPoll poll, long deadlineNanos, Consumer<UserPoll> then) {
+        log.askUsers(loop.resuming(answers -> {
             poll.add(answers);
-            if (poll.isIncomplete() && scheduler.nanoTime() - deadlineNanos < 0) {
-                scheduler.scheduleStep(AGAIN_MILLIS, () -> ask(inTerm, poll, deadlineNanos, then));
+            if (poll.isIncomplete() && loop.nanoTime() - deadlineNanos < 0) {
+                loop.scheduleStep(AGAIN_MILLIS, () -> ask(poll, deadlineNanos, then));
             } else {
                 then.accept(poll);
             }
-        });
+        }));
     }
 
     private static UserList choose(UserPoll poll, AccessMemory memory, State state) {
@@ -114,9 +91,9 @@ public final class AccessBeginner {
         return newest == null ? memory.first() : newest.list();
     }
 
-    private void begin(long inTerm, UserList list) {
+    private void begin(UserList list) {
         State state = machine.state();
-        if (!leadsIn(inTerm) || !gate.isClosed(state)) {
+        if (!gate.isClosed(state)) {
             return;
         }
         if (state.level() >= FeatureLevel.ACCESS
@@ -126,14 +103,14 @@ public final class AccessBeginner {
                             + " --starts-with. Run \"whatnot admin level {}\", and allow them again.",
                     state.level(),
                     FeatureLevel.THIRTEENTH);
-            begin(inTerm, list.withoutBeginnings());
+            begin(list.withoutBeginnings());
             return;
         }
         if (state.level() >= FeatureLevel.ACCESS) {
             Request request = new Request(0, 0, 0, List.of(), "", list.beginning());
-            proposer.submit(new DecodedRequest(RequestCodec.encode(request), request), true, answer -> {});
+            proposer.submit(DecodedRequest.of(request), true, answer -> {});
         }
-        scheduler.scheduleStep(AGAIN_MILLIS, () -> begin(inTerm, list));
+        loop.scheduleStep(AGAIN_MILLIS, () -> begin(list));
     }
 
     /** Below level 12, no command can replace the users of a state that has survived. */

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * <p>{@link ClusterTicker} samples it every {@link #sampleMillis}. That is a quarter of the election timeout, so time in which
  * the node runs never counts as a gap, and an idle leader sleeps most of the time.
  */
-public final class ClusterClock {
+final class ClusterClock {
     private static final int SAMPLES_IN_ELECTION_TIMEOUT = 4;
 
     private final Scheduler scheduler;
@@ -21,7 +21,7 @@ public final class ClusterClock {
     private long timeMillis;
     private long sampledNanos;
 
-    public ClusterClock(Scheduler scheduler, long electionTimeoutMillis) {
+    ClusterClock(Scheduler scheduler, long electionTimeoutMillis) {
         this.scheduler = scheduler;
         this.gapNanosMax = TimeUnit.MILLISECONDS.toNanos(electionTimeoutMillis);
     }
@@ -37,12 +37,8 @@ public final class ClusterClock {
         this.running = true;
     }
 
-    synchronized void stop() {
-        running = false;
-    }
-
-    /** The current cluster time in milliseconds; 0 (unknown) if this node is not the leader. */
-    public synchronized long now() {
+    /** The current cluster time in milliseconds; 0 (unknown) before the leader serves. */
+    synchronized long now() {
         if (!running) {
             return 0;
         }

@@ -2,6 +2,7 @@ package io.whatnot.core.engine.leader;
 
 import com.google.protobuf.ByteString;
 import io.whatnot.core.model.Request;
+import io.whatnot.core.protocol.RequestCodec;
 
 /**
  * A request in both its encoded and its decoded form.
@@ -14,6 +15,11 @@ public record DecodedRequest(ByteString bytes, Request request, long sender) {
 
     public DecodedRequest(ByteString bytes, Request request) {
         this(bytes, request, request.session());
+    }
+
+    /** Encodes a request that this node has made or changed. */
+    public static DecodedRequest of(Request request) {
+        return new DecodedRequest(RequestCodec.encode(request), request);
     }
 
     /**

@@ -4,7 +4,6 @@ import io.whatnot.core.engine.base.Answer;
 import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.state.commands.NamespaceStateMachine;
-import io.whatnot.core.time.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -14,7 +13,7 @@ import java.util.function.IntConsumer;
  * which levels they support, the leader sets the newest level that all of them support. Later an administrator can raise the level,
  * and this class refuses a level that some node does not support or has not confirmed.
  */
-public final class FeatureLevelCoordinator {
+final class FeatureLevelCoordinator {
     /** How often the nodes are asked for their levels until the first level is set. */
     static final long FOUNDING_MILLIS = 500;
 
@@ -22,59 +21,29 @@ public final class FeatureLevelCoordinator {
     private final int levelMax;
     private final ReplicatedLog log;
     private final NamespaceStateMachine machine;
+    private final TermLoop loop;
     private final Proposer proposer;
-    private final Scheduler scheduler;
-    private long term;
 
-    /**
-     * @param endpoint where clients reach this node
-     * @param levelMax the newest level that the software of this node supports
-     */
-    public FeatureLevelCoordinator(
-            String endpoint,
-            int levelMax,
-            ReplicatedLog log,
-            NamespaceStateMachine machine,
-            Proposer proposer,
-            Scheduler scheduler) {
-        this.endpoint = endpoint;
-        this.levelMax = levelMax;
-        this.log = log;
-        this.machine = machine;
+    FeatureLevelCoordinator(NodeParts node, TermLoop loop, Proposer proposer) {
+        this.endpoint = node.endpoint();
+        this.levelMax = node.levelMax();
+        this.log = node.log();
+        this.machine = node.machine();
+        this.loop = loop;
         this.proposer = proposer;
-        this.scheduler = scheduler;
     }
 
-    /** This node leads. A second call for the same term has no effect. */
-    public void start(long term) {
-        synchronized (this) {
-            if (term == this.term) {
-                return;
-            }
-            this.term = term;
-        }
-        found(term);
-    }
-
-    /** Called when this node is no longer the leader. */
-    public synchronized void stop() {
-        term = 0;
-    }
-
-    private synchronized boolean isFounding(long inTerm) {
-        return term == inTerm && !machine.state().isFounded();
-    }
-
-    private void found(long inTerm) {
-        if (!isFounding(inTerm)) {
+    /** Gives a new cluster its level. */
+    void start() {
+        if (machine.state().isFounded()) {
             return;
         }
         askFoundingLevel(level -> {
-            if (isFounding(inTerm) && level != 0) {
+            if (!machine.state().isFounded() && level != 0) {
                 proposer.found(level);
             }
-            if (isFounding(inTerm)) {
-                scheduler.scheduleStep(FOUNDING_MILLIS, () -> found(inTerm));
+            if (!machine.state().isFounded()) {
+                loop.scheduleStep(FOUNDING_MILLIS, this::start);
             }
         });
     }
@@ -84,8 +53,8 @@ public final class FeatureLevelCoordinator {
         if (machine.state().isFounded()) {
             told.accept(0);
         } else { // the level of a node that does not answer is 0
-            log.askLevels(others -> told.accept(
-                    others.stream().mapToInt(ReplicatedLog.NodeLevel::levelMax).reduce(levelMax, Math::min)));
+            log.askLevels(loop.resuming(others -> told.accept(
+                    others.stream().mapToInt(ReplicatedLog.NodeLevel::levelMax).reduce(levelMax, Math::min))));
         }
     }
 
@@ -94,8 +63,8 @@ public final class FeatureLevelCoordinator {
         return machine.state().isFounded() ? machine.state().level() : levelMax;
     }
 
-    /** Runs {@code goOn} if all nodes support the level; otherwise refuses, and names the nodes that don't. */
-    public void ifSupported(int level, Runnable goOn, Answer.Sink refused) {
+    /** Runs {@code goOn} if all nodes support the level; otherwise refuses, and names the nodes that don't. For any thread. */
+    void ifSupported(int level, Runnable goOn, Answer.Sink refused) {
         if (level <= machine.state().level()) {
             goOn.run();
             return;

@@ -22,7 +22,6 @@ import io.whatnot.core.state.State;
 import io.whatnot.core.state.rules.Trees;
 import io.whatnot.core.state.rules.Viewer;
 import io.whatnot.core.state.tree.Element;
-import io.whatnot.core.time.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -36,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  * full, so a cluster that is full of values still serves clients. Commands that free memory are never refused.
  */
 public final class MemoryLimit {
-    /** How often the leader asks the other nodes. */
-    static final long ASK_MILLIS = 1_000;
-
     /** The heap usage after garbage collection at which new elements and larger values are refused. */
     static final int ELEMENTS_PERCENT = 80;
 
@@ -50,51 +46,13 @@ public final class MemoryLimit {
 
     private final String endpoint;
     private final ReplicatedLog log;
-    private final Scheduler scheduler;
-    private volatile List<NodeLevel> others = List.of();
-    private long term;
+    private final List<NodeLevel> others;
 
-    public MemoryLimit(String endpoint, ReplicatedLog log, Scheduler scheduler) {
+    /** @param others what the other nodes have last reported */
+    public MemoryLimit(String endpoint, ReplicatedLog log, List<NodeLevel> others) {
         this.endpoint = endpoint;
         this.log = log;
-        this.scheduler = scheduler;
-    }
-
-    /** Called when this node becomes the leader. A second call for the same term has no effect. */
-    public void start(long term) {
-        synchronized (this) {
-            if (term == this.term) {
-                return;
-            }
-            this.term = term;
-        }
-        if (log.memory().isKnown()) {
-            ask(term);
-        }
-    }
-
-    /** Called when this node is no longer the leader. */
-    public synchronized void stop() {
-        term = 0;
-        others = List.of();
-    }
-
-    private synchronized boolean leadsIn(long asked) {
-        return term == asked;
-    }
-
-    private void ask(long inTerm) {
-        if (!leadsIn(inTerm)) {
-            return;
-        }
-        log.askLevels(told -> {
-            synchronized (this) {
-                if (term == inTerm) {
-                    others = List.copyOf(told);
-                }
-            }
-            scheduler.scheduleStep(ASK_MILLIS, () -> ask(inTerm));
-        });
+        this.others = List.copyOf(others);
     }
 
     /** How many bytes of state fit into the smallest heap that this node knows of. */

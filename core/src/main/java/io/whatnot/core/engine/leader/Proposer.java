@@ -8,9 +8,7 @@ import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
-import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.protocol.EntryCodec;
-import io.whatnot.core.protocol.RequestCodec;
 import io.whatnot.core.time.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends requests to the log on the leader. Requests that arrive while earlier entries are in flight are batched into
+ * Appends requests to the log in one term. Requests that arrive while earlier entries are in flight are batched into
  * one entry, stamped with cluster time. On a quiet cluster, a request is appended immediately.
  *
  * <p>An entry costs about as much as twenty requests, because it wakes about twenty threads on three nodes. The
@@ -53,6 +51,7 @@ public final class Proposer {
 
     private record Submission(DecodedRequest request, Answer.Sink sink) {}
 
+    private final long term;
     private final ReplicatedLog log;
     private final ClusterClock clock;
     private final Scheduler scheduler;
@@ -63,7 +62,7 @@ public final class Proposer {
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicInteger underWay = new AtomicInteger();
     private final AtomicInteger rounds = new AtomicInteger();
-    private volatile long term;
+    private volatile boolean isStopped;
     private volatile boolean tickWanted;
     /** The cluster's initial feature level, to be set by the next entry; 0 for none. */
     private final AtomicInteger foundingLevel = new AtomicInteger();
@@ -71,21 +70,17 @@ public final class Proposer {
     /** The cluster time of the latest entry. Only the thread that proposes uses it. */
     private long proposedMillis;
 
-    public Proposer(ReplicatedLog log, ClusterClock clock, Scheduler scheduler) {
+    Proposer(long term, ReplicatedLog log, ClusterClock clock, Scheduler scheduler) {
+        this.term = term;
         this.log = log;
         this.clock = clock;
         this.scheduler = scheduler;
         this.linger = new Linger(scheduler, this::drain);
     }
 
-    /** This node leads from now on. */
-    void start(long term) {
-        this.term = term;
-    }
-
     /** Called when this node is no longer the leader. Refuses the requests that were not appended yet. */
     void stop() {
-        term = 0;
+        isStopped = true;
         drain();
     }
 
@@ -93,7 +88,7 @@ public final class Proposer {
      * Runs a task that submits several requests, so that they can share an entry. Nothing is appended until the task
      * ends, unless another thread is already appending.
      */
-    public void gather(Runnable submissions) {
+    void gather(Runnable submissions) {
         boolean first = rounds.getAndIncrement() == 0;
         try {
             submissions.run();
@@ -108,7 +103,7 @@ public final class Proposer {
      * Queues a request for the log. It is answered when its entry is applied or fails. Sessions take turns, one request
      * each; the requests of one session stay in order.
      */
-    public void submit(DecodedRequest request, boolean isPriority, Answer.Sink sink) {
+    void submit(DecodedRequest request, boolean isPriority, Answer.Sink sink) {
         if (!isPriority && (waiting.get() >= WAITING_MAX || waitingBytes.get() >= WAITING_BYTES_MAX)) {
             sink.answer(Answer.tryLater("the leader has " + waiting.get() + " requests waiting; try again later", 50));
             return;
@@ -129,12 +124,6 @@ public final class Proposer {
         waitingBytes.addAndGet(request.bytes().size());
         (isPriority ? first : others).add(request.sender(), new Submission(request, sink));
         drain();
-    }
-
-    /** Closes a session in the name of its client, with a number that the client can't have used. */
-    public void close(long session) {
-        Request request = new Request(session, Long.MAX_VALUE, 0, List.of(), "", new SessionCommand.Close());
-        submit(new DecodedRequest(RequestCodec.encode(request), request), true, answer -> {});
     }
 
     /** Advances cluster time in the log, with an empty entry if no request is queued. */
@@ -164,11 +153,10 @@ public final class Proposer {
     private void proposeAll() {
         int seen = rounds.get();
         do {
-            long leading = term;
-            if (leading == 0) {
+            if (isStopped) {
                 refuseAll();
             } else {
-                while (mayPropose() && propose(leading)) {
+                while (mayPropose() && propose()) {
                     // as long as there is something to propose
                 }
             }
@@ -196,7 +184,7 @@ public final class Proposer {
         }
     }
 
-    private boolean propose(long leading) {
+    private boolean propose() {
         List<ByteString> encoded = new ArrayList<>();
         List<Request> requests = new ArrayList<>();
         List<Answer.Sink> sinks = new ArrayList<>();
@@ -220,7 +208,7 @@ public final class Proposer {
         // The clock is read after all requests of the batch were received; clients rely on this order.
         Entry entry = new Entry(clock.now(), requests, founding);
         proposedMillis = entry.timeMillis();
-        log.append(leading, EntryCodec.encode(entry.timeMillis(), encoded, founding), new Batch(entry, sinks));
+        log.append(term, EntryCodec.encode(entry.timeMillis(), encoded, founding), new Batch(entry, sinks));
         return true;
     }
 

@@ -4,7 +4,6 @@ import io.whatnot.core.engine.base.RecordKeeper;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.state.rules.TtlBounds;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
 /**
@@ -13,24 +12,17 @@ import java.util.function.LongConsumer;
  */
 final class RecordedTtl {
     private final NamespaceStateMachine machine;
-
-    /** The term in which this node serves; 0 if it does not, and its state may be old. */
-    private long term;
-    /** What the record is known to have in this term; 0 if unknown. */
+    private final TermLoop loop;
+    /** What the record is known to have; 0 if unknown. */
     private long keptMillis;
 
-    RecordedTtl(NamespaceStateMachine machine) {
+    RecordedTtl(NamespaceStateMachine machine, TermLoop loop) {
         this.machine = machine;
-    }
-
-    /** This node serves in this term; with 0, it has ceased to. */
-    synchronized void serveIn(long term) {
-        this.term = term;
-        keptMillis = 0;
+        this.loop = loop;
     }
 
     /** Whether the record may differ from what the state needs. */
-    synchronized boolean isOutdated() {
+    boolean isOutdated() {
         return keptMillis != wantedMillis(machine.state());
     }
 
@@ -44,29 +36,19 @@ final class RecordedTtl {
      * @param told receives the revision up to which the record covers all sessions; 0 if that is not certain
      */
     void follow(RecordKeeper keeper, LongConsumer told) {
-        State state;
-        long inTerm;
-        CompletableFuture<Boolean> kept;
-        synchronized (this) { // so that a state of one term is not written in a later one
-            state = machine.state();
-            inTerm = term;
-            if (inTerm == 0 || keptMillis == wantedMillis(state)) {
-                kept = CompletableFuture.completedFuture(inTerm != 0);
-            } else {
-                keptMillis = 0; // a write that fails may still have taken effect
-                kept = keeper.keepTtl(wantedMillis(state));
-            }
+        State state = machine.state();
+        long wanted = wantedMillis(state);
+        long covered = state.isRecovering() ? 0 : state.revision();
+        if (keptMillis == wanted) {
+            told.accept(covered);
+            return;
         }
-        var unused = kept.whenComplete((isKept, failure) -> {
-            boolean covers = failure == null && isKept && noteKept(inTerm, wantedMillis(state));
-            told.accept(covers && !state.isRecovering() ? state.revision() : 0);
-        });
-    }
-
-    private synchronized boolean noteKept(long inTerm, long millis) {
-        if (term == inTerm) {
-            keptMillis = millis;
-        }
-        return term == inTerm;
+        keptMillis = 0; // a write that fails may still have taken effect
+        var unused = keeper.keepTtl(loop.term(), wanted)
+                .whenComplete((isKept, failure) -> loop.run(() -> {
+                    boolean covers = failure == null && isKept;
+                    keptMillis = covers ? wanted : 0;
+                    told.accept(covers ? covered : 0);
+                }));
     }
 }

@@ -3,6 +3,7 @@ package io.whatnot.core.engine.leader;
 import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.commands.NamespaceStateMachine;
+import io.whatnot.core.state.rules.TtlBounds;
 import io.whatnot.core.time.Scheduler;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -69,6 +70,14 @@ public final class StoredTtl {
     public synchronized long coveredRevision() {
         State state = machine.state();
         return !state.isRecovering() && state.longestTtlMillis() <= stored ? state.revision() : 0;
+    }
+
+    /** How long a recovery would last, as far as this node knows. */
+    public long recoveryBoundMillis() {
+        State state = machine.state();
+        return log.recordKeeper() == null
+                ? Math.max(state.longestTtlMillis(), log.storedTtlMillis())
+                : Math.max(TtlBounds.USUAL_MILLIS, TtlBounds.of(state).sharedMillis());
     }
 
     private void followWhenCurrent() {

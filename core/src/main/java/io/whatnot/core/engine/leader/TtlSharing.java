@@ -10,22 +10,19 @@ import io.whatnot.core.model.KeyCommand;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.SessionCommand;
-import io.whatnot.core.protocol.RequestCodec;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.state.rules.TtlBounds;
-import io.whatnot.core.time.Scheduler;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Set;
 
 /**
  * Makes sure that the leader promises a client no more time than a recovery would wait. It asks the members what they
  * have stored, and adjusts the {@link TtlBounds} to the sessions. A session with a ttl that not all members have stored
  * works, but its answers say that less of it is certain. In an elastic cluster, the record takes the members' place.
  */
-public final class TtlSharing {
+final class TtlSharing {
     private static final long CHECK_MILLIS = 1_000;
     /** The longest time that a new session waits for the members, and the pause between the questions meanwhile. */
     private static final long WAIT_MILLIS_MAX = 1_000;
@@ -40,56 +37,36 @@ public final class TtlSharing {
     private final StoredTtl storedTtl;
     private final RecordedTtl recordedTtl;
     private final Proposer proposer;
-    private final Scheduler scheduler;
-    private final Queue<Held> held = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean asking = new AtomicBoolean();
-    private volatile long term;
+    private final TermLoop loop;
+    private final Set<Held> held = new LinkedHashSet<>();
+    private boolean isAsking;
 
-    public TtlSharing(
-            NamespaceStateMachine machine,
-            ReplicatedLog log,
-            StoredTtl storedTtl,
-            Proposer proposer,
-            Scheduler scheduler) {
-        this.machine = machine;
-        this.log = log;
-        this.storedTtl = storedTtl;
-        this.recordedTtl = new RecordedTtl(machine);
+    TtlSharing(NodeParts node, TermLoop loop, Proposer proposer) {
+        this.machine = node.machine();
+        this.log = node.log();
+        this.storedTtl = node.storedTtl();
+        this.recordedTtl = new RecordedTtl(machine, loop);
         this.proposer = proposer;
-        this.scheduler = scheduler;
+        this.loop = loop;
     }
 
-    /** This node leads. A second call for the same term has no effect. */
-    public synchronized void start(long term) {
-        if (term != this.term) {
-            this.term = term;
-            recordedTtl.serveIn(term);
-            scheduler.scheduleStep(CHECK_MILLIS, () -> check(term));
-        }
+    void start() {
+        loop.scheduleStep(CHECK_MILLIS, this::check);
     }
 
-    /** Called when this node is no longer the leader. */
-    public synchronized void stop() {
-        term = 0;
-        recordedTtl.serveIn(0);
+    /** Sends the answers that are held back, at the end of the term. They promise only what is certain. */
+    void releaseAll() {
+        List.copyOf(held).forEach(this::release);
     }
 
-    /** How long a recovery would last, as far as this node knows. */
-    public long recoveryBoundMillis() {
-        State state = machine.state();
-        return log.recordKeeper() == null
-                ? Math.max(state.longestTtlMillis(), log.storedTtlMillis())
-                : Math.max(TtlBounds.USUAL_MILLIS, TtlBounds.of(state).sharedMillis());
-    }
-
-    // ---- answers
+    // ---- answers, on any thread
 
     /**
      * Returns the sink through which the answer to a command must go. A new key lease waits only for this node's disk:
      * its client can't be told that less of the ttl is certain. A keep-alive waits too, because a client that chose
      * the id may never have heard of the grant.
      */
-    public Answer.Sink guard(Command command, Answer.Sink sink) {
+    Answer.Sink guard(Command command, Answer.Sink sink) {
         if (command instanceof KeyCommand.Grant || command instanceof KeyCommand.KeepAlive) {
             return answer -> storedTtl.whenStored(() -> sink.answer(answer));
         }
@@ -123,10 +100,16 @@ public final class TtlSharing {
         State state = machine.state();
         if (answer.ttlMillis <= TtlBounds.certainMillis(state) || state.isRecovering()) {
             answer.send.run();
-            return;
+        } else {
+            loop.run(() -> hold(answer), answer.send);
         }
+    }
+
+    // ---- the members
+
+    private void hold(Held answer) {
         held.add(answer);
-        scheduler.schedule(WAIT_MILLIS_MAX, () -> release(answer));
+        loop.schedule(WAIT_MILLIS_MAX, () -> release(answer));
         ask();
     }
 
@@ -136,16 +119,11 @@ public final class TtlSharing {
         }
     }
 
-    // ---- the members
-
-    private void check(long inTerm) {
-        if (term != inTerm) {
-            return;
-        }
+    private void check() {
         if (wouldChange(machine.state().revision()) || (log.recordKeeper() != null && recordedTtl.isOutdated())) {
             ask();
         }
-        scheduler.scheduleStep(CHECK_MILLIS, () -> check(inTerm));
+        loop.scheduleStep(CHECK_MILLIS, this::check);
     }
 
     private boolean wouldChange(long storedRevision) {
@@ -154,12 +132,13 @@ public final class TtlSharing {
     }
 
     private void ask() {
-        if (!asking.compareAndSet(false, true)) {
+        if (isAsking) {
             return;
         }
+        isAsking = true;
         RecordKeeper keeper = log.recordKeeper();
         if (keeper == null) {
-            log.askLevels(this::answered);
+            log.askLevels(loop.resuming(this::answered));
         } else {
             recordedTtl.follow(keeper, revision -> settle(revision, revision != 0));
         }
@@ -177,19 +156,19 @@ public final class TtlSharing {
             return;
         }
         Request request = new Request(0, 0, 0, List.of(), "", new ClusterCommand.SettleTtl(revision));
-        proposer.submit(new DecodedRequest(RequestCodec.encode(request), request), true, answer -> asked(true));
+        proposer.submit(DecodedRequest.of(request), true, answer -> loop.run(() -> asked(true)));
     }
 
     private void asked(boolean allAnswered) {
-        asking.set(false);
+        isAsking = false;
         long certain = TtlBounds.certainMillis(machine.state());
-        for (Held answer : held) {
+        for (Held answer : List.copyOf(held)) {
             if (!allAnswered || answer.ttlMillis <= certain) {
                 release(answer);
             }
         }
         if (!held.isEmpty()) {
-            scheduler.schedule(AGAIN_MILLIS, this::ask);
+            loop.schedule(AGAIN_MILLIS, this::ask);
         }
     }
 }

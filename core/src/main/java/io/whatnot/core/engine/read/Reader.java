@@ -3,8 +3,8 @@ package io.whatnot.core.engine.read;
 import io.whatnot.core.engine.base.AccessGate;
 import io.whatnot.core.engine.base.Answer;
 import io.whatnot.core.engine.base.ReplicatedLog;
-import io.whatnot.core.engine.leader.ClusterClock;
-import io.whatnot.core.engine.leader.ClusterTicker;
+import io.whatnot.core.engine.leader.LeaderTerm;
+import io.whatnot.core.engine.leader.Leadership;
 import io.whatnot.core.engine.waits.WaitHistory;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Query;
@@ -44,8 +44,7 @@ public final class Reader {
 
     private final NamespaceStateMachine machine;
     private final ReplicatedLog log;
-    private final ClusterTicker ticker;
-    private final ClusterClock clock;
+    private final Leadership leadership;
     private final HeldStates heldStates;
     private final WaitHistory waits;
     private final CatchUp catchUp;
@@ -58,8 +57,7 @@ public final class Reader {
     public Reader(
             NamespaceStateMachine machine,
             ReplicatedLog log,
-            ClusterTicker ticker,
-            ClusterClock clock,
+            Leadership leadership,
             HeldStates heldStates,
             WaitHistory waits,
             CatchUp catchUp,
@@ -68,8 +66,7 @@ public final class Reader {
             Executor executor) {
         this.machine = machine;
         this.log = log;
-        this.ticker = ticker;
-        this.clock = clock;
+        this.leadership = leadership;
         this.heldStates = heldStates;
         this.waits = waits;
         this.catchUp = catchUp;
@@ -113,8 +110,10 @@ public final class Reader {
     public void linearizable(Reading reading, Answer.Sink sink) {
         // Read the time after receiving the call and before confirming leadership. The time is valid only if this node
         // remains the leader in the same term throughout.
-        long term = ticker.term();
-        LinearizableRead read = new LinearizableRead(reading, term, clock.now(), sink);
+        LeaderTerm term = leadership.serving();
+        LinearizableRead read = term == null
+                ? new LinearizableRead(reading, 0, 0, sink)
+                : new LinearizableRead(reading, term.number(), term.timeMillis(), sink);
         boolean first;
         synchronized (this) {
             if (gathered.size() >= WAITING_MAX) {
@@ -148,7 +147,7 @@ public final class Reader {
             @Override
             public void caughtUp() {
                 State state = machine.state();
-                long term = ticker.term();
+                long term = leadership.term();
                 executor.execute(() -> answerAll(reads, state, term));
                 ask();
             }

@@ -74,19 +74,9 @@ class ClusterClockTest {
     }
 
     @Test
-    void onANodeThatDoesNotLeadItProvesNothing() {
+    void beforeTheLeaderServesItProvesNothing() {
         assertThat(clock.now()).isZero();
-        clock.start(7_000);
-        clock.stop();
-        assertThat(clock.now()).isZero();
-    }
-
-    @Test
-    void whatPassedWithoutALeaderDoesNotCount() {
-        clock.start(7_000);
-        clock.stop();
         scheduler.stall(100);
-        clock.start(7_000);
-        assertThat(clock.now()).isEqualTo(7_000);
+        assertThat(clock.now()).isZero();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.engine.ScriptedLog;
 import io.whatnot.core.engine.VirtualScheduler;
+import io.whatnot.core.engine.base.SerialExecutor;
 import io.whatnot.core.time.Scheduler;
 import java.util.List;
 import java.util.Random;
@@ -15,8 +16,15 @@ class ClusterTickerTest {
     private final VirtualScheduler scheduler = new VirtualScheduler();
     private final ClusterClock clock = new ClusterClock(scheduler, 500);
     private final ScriptedLog log = new ScriptedLog();
-    private final Proposer proposer = new Proposer(log, clock, scheduler);
-    private final ClusterTicker ticker = new ClusterTicker(clock, proposer, scheduler);
+    private final Proposer proposer = new Proposer(1, log, clock, scheduler);
+    private final TermLoop loop = new TermLoop(1, new SerialExecutor(Runnable::run), scheduler);
+    private final ClusterTicker ticker = new ClusterTicker(loop, clock, proposer, NEVER);
+
+    private void start(long nextDeadline) {
+        ticker.applied(nextDeadline);
+        clock.start(0);
+        ticker.start();
+    }
 
     /** The oldest entry under way is applied, and the next deadline is then. */
     private long apply(long nextDeadline) {
@@ -29,7 +37,7 @@ class ClusterTickerTest {
     @Test
     void aDeadlineIsMetByATickWithinFiveMilliseconds() {
         Random random = new Random(1);
-        ticker.start(1, 0, NEVER);
+        start(NEVER);
         for (int i = 0; i < 500; i++) {
             long deadline = clock.now() + random.nextLong(200);
             ticker.applied(deadline);
@@ -44,7 +52,7 @@ class ClusterTickerTest {
 
     @Test
     void noTickComesBeforeADeadline() {
-        ticker.start(1, 0, 1_000);
+        start(1_000);
         scheduler.pass(999);
         assertThat(log.all).isEmpty();
         scheduler.pass(5);
@@ -53,14 +61,14 @@ class ClusterTickerTest {
 
     @Test
     void withoutADeadlineThereIsNoTick() {
-        ticker.start(1, 0, NEVER);
+        start(NEVER);
         scheduler.pass(60_000);
         assertThat(log.all).isEmpty();
     }
 
     @Test
     void deadlinesCloseTogetherAreMetByOneTick() {
-        ticker.start(1, 0, 1_000);
+        start(1_000);
         scheduler.pass(997);
         ticker.applied(998);
         scheduler.pass(5);
@@ -71,7 +79,7 @@ class ClusterTickerTest {
 
     @Test
     void aDeadlineThatComesSoonerThanTheOneBeforeIsMetInTime() {
-        ticker.start(1, 0, 40);
+        start(40);
         ticker.applied(20);
         scheduler.pass(20);
         assertThat(log.all).hasSize(1);
@@ -79,14 +87,14 @@ class ClusterTickerTest {
 
     @Test
     void theClockIsSampledOftenEnoughThatNothingPassesForAStall() {
-        ticker.start(1, 0, NEVER);
+        start(NEVER);
         scheduler.pass(60_000);
         assertThat(clock.now()).isEqualTo(60_000);
     }
 
     @Test
     void whatPassedInAPauseDoesNotExpireAnybody() {
-        ticker.start(1, 0, 5_000);
+        start(5_000);
         scheduler.pass(1_000);
         scheduler.stall(30_000);
         scheduler.pass(3_400);
@@ -97,38 +105,11 @@ class ClusterTickerTest {
     }
 
     @Test
-    void startedTwiceForATermIsStartedOnce() {
-        ticker.start(1, 0, NEVER);
-        scheduler.pass(100);
-        ticker.start(1, 0, NEVER);
-        assertThat(clock.now()).isEqualTo(100);
-        assertThat(scheduler.pending()).isEqualTo(1);
-    }
-
-    @Test
-    void inASecondTermItBeginsAgain() {
-        ticker.start(1, 0, NEVER);
-        ticker.stop();
-        assertThat(ticker.term()).isZero();
-        assertThat(clock.now()).isZero();
-        assertThat(scheduler.pending()).isZero();
-        scheduler.pass(10_000);
-
-        ticker.start(7, 500, 600);
-        assertThat(ticker.term()).isEqualTo(7);
-        assertThat(clock.now()).isEqualTo(500);
-        scheduler.pass(110);
-        assertThat(log.all)
-                .isNotEmpty()
-                .allSatisfy(tick -> assertThat(tick.term()).isEqualTo(7));
-    }
-
-    @Test
     void aNodeThatDoesNotLeadProposesNothing() {
         ticker.applied(10);
         scheduler.pass(1_000);
-        ticker.start(1, 0, 100);
-        ticker.stop();
+        start(100);
+        loop.end(ticker::stop);
         ticker.applied(10);
         scheduler.pass(1_000);
         assertThat(log.all).isEmpty();
@@ -137,7 +118,7 @@ class ClusterTickerTest {
 
     @Test
     void aTickThatIsLongUnderWayBringsNoFloodOfOthers() {
-        ticker.start(1, 0, 10);
+        start(10);
         scheduler.pass(60_000);
         assertThat(log.all).hasSizeLessThanOrEqualTo(Proposer.ENTRIES_MAX);
     }
@@ -158,19 +139,17 @@ class ClusterTickerTest {
                 return () -> {};
             }
         };
-        ClusterTicker racing = new ClusterTicker(clock, proposer, late);
-        racing.start(1, 0, NEVER);
+        TermLoop lateLoop = new TermLoop(1, new SerialExecutor(Runnable::run), late);
+        ClusterTicker racing = new ClusterTicker(lateLoop, clock, proposer, NEVER);
+        clock.start(0);
+        racing.start();
         for (int i = 0; i < 10; i++) {
             racing.applied(clock.now() + 30 - i);
         }
         racing.applied(NEVER);
         scheduler.pass(1_000);
         assertThat(scheduler.pending()).isEqualTo(1);
-        racing.stop();
-        racing.start(2, 0, NEVER);
-        scheduler.pass(1_000);
-        assertThat(scheduler.pending()).isEqualTo(1);
-        racing.stop();
+        lateLoop.end(racing::stop);
         scheduler.pass(1_000);
         assertThat(scheduler.pending()).isZero();
     }

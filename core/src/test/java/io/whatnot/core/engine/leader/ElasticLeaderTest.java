@@ -233,7 +233,7 @@ class ElasticLeaderTest {
         private final Deque<CompletableFuture<Boolean>> writes = new ArrayDeque<>();
 
         @Override
-        public CompletableFuture<Boolean> keepTtl(long millis) {
+        public CompletableFuture<Boolean> keepTtl(long term, long millis) {
             ttls.add(millis);
             return write();
         }

@@ -9,6 +9,9 @@ import io.whatnot.core.engine.Sinks;
 import io.whatnot.core.engine.VirtualScheduler;
 import io.whatnot.core.engine.base.Answer;
 import io.whatnot.core.engine.base.ReplicatedLog;
+import io.whatnot.core.engine.base.ReplicatedLog.MemberChange;
+import io.whatnot.core.engine.base.ReplicatedLog.MemberOutcome;
+import io.whatnot.core.engine.base.ReplicatedLog.NodeLevel;
 import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.NamespaceCommand;
@@ -30,12 +33,12 @@ class ProposerTest {
     private final VirtualScheduler scheduler = new VirtualScheduler();
     private final ClusterClock clock = new ClusterClock(scheduler, 500);
     private final ScriptedLog log = new ScriptedLog();
-    private final Proposer proposer = new Proposer(log, clock, scheduler);
+    private Proposer proposer = new Proposer(1, log, clock, scheduler);
     private final Sinks sinks = new Sinks();
 
     private void lead(long term) {
         clock.start(1_000);
-        proposer.start(term);
+        proposer = new Proposer(term, log, clock, scheduler);
     }
 
     /** A request of a session; its bytes are a text, by which it is recognized in the log. */
@@ -381,6 +384,7 @@ class ProposerTest {
 
     @Test
     void whatComesWhereNobodyLeadsIsAnsweredAsNeverProposed() {
+        proposer.stop();
         submit("a");
         assertThat(Sinks.code(sinks.only())).isEqualTo(ErrorCode.UNAVAILABLE);
         assertThat(sinks.only().notProposed()).isTrue();
@@ -398,31 +402,15 @@ class ProposerTest {
     }
 
     @Test
-    void entriesThatFailedLeaveRoomForThoseOfTheNextTerm() {
+    void entriesThatFailedLeaveRoomForOthers() {
         lead(1);
         occupy();
-        proposer.stop();
-        log.failAll();
-        lead(2);
-        submit("a");
-        assertThat(log.underWay)
-                .singleElement()
-                .satisfies(entry -> assertThat(entry.term()).isEqualTo(2));
-    }
-
-    @Test
-    void entriesThatFailOnlyAfterTheNextTermBeganLeaveRoomToo() {
-        lead(1);
-        occupy();
-        proposer.stop();
-        lead(2);
         submit("a");
         assertThat(log.all).hasSize(Proposer.ENTRIES_MAX);
         log.failAll();
-        assertThat(log.underWay).singleElement().satisfies(entry -> {
-            assertThat(entry.term()).isEqualTo(2);
-            assertThat(entry.texts()).containsExactly("a");
-        });
+        assertThat(log.underWay)
+                .singleElement()
+                .satisfies(entry -> assertThat(entry.texts()).containsExactly("a"));
     }
 
     @Test
@@ -444,6 +432,7 @@ class ProposerTest {
 
     @Test
     void aTickWhereNobodyLeadsIsForgotten() {
+        proposer.stop();
         proposer.tick();
         lead(1);
         submit("a");
@@ -469,8 +458,7 @@ class ProposerTest {
                 }
             }
         };
-        Proposer concurrent = new Proposer(slow, clock, scheduler);
-        concurrent.start(1);
+        Proposer concurrent = new Proposer(1, slow, clock, scheduler);
         Thread applier = new Thread(() -> {
             while (applied.get() < threads * each) {
                 ScriptedLog.Appended next;

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whatnot.core.engine.Sinks;
 import io.whatnot.core.engine.base.AccessGate;
 import io.whatnot.core.engine.base.ReplicatedLog;
-import io.whatnot.core.engine.leader.ClusterClock;
-import io.whatnot.core.engine.leader.ClusterTicker;
-import io.whatnot.core.engine.leader.Proposer;
+import io.whatnot.core.engine.leader.Leaderships;
 import io.whatnot.core.engine.waits.WaitHistory;
 import io.whatnot.core.engine.watch.HubNode;
 import io.whatnot.core.engine.watch.WatchClient;
@@ -33,11 +31,7 @@ final class CatchUpTest {
     private final Reader reader = new Reader(
             node.machine,
             node.log,
-            new ClusterTicker(
-                    new ClusterClock(node.scheduler, 500),
-                    new Proposer(node.log, new ClusterClock(node.scheduler, 500), node.scheduler),
-                    node.scheduler),
-            new ClusterClock(node.scheduler, 500),
+            Leaderships.of(node.machine, node.log, node.scheduler),
             node.heldStates,
             new WaitHistory("here", node.machine.state(), 0, InstantSource.system()),
             node.catchUp,

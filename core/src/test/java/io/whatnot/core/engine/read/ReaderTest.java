@@ -8,19 +8,20 @@ import io.whatnot.core.engine.Sinks;
 import io.whatnot.core.engine.VirtualScheduler;
 import io.whatnot.core.engine.base.AccessGate;
 import io.whatnot.core.engine.base.Answer;
-import io.whatnot.core.engine.leader.ClusterClock;
-import io.whatnot.core.engine.leader.ClusterTicker;
-import io.whatnot.core.engine.leader.Proposer;
+import io.whatnot.core.engine.leader.Leadership;
+import io.whatnot.core.engine.leader.Leaderships;
 import io.whatnot.core.engine.waits.WaitHistory;
 import io.whatnot.core.engine.watch.HubNode;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ElementView;
+import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Query;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Value;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -30,13 +31,11 @@ class ReaderTest {
     private final HubNode node = new HubNode();
     private final VirtualScheduler scheduler = node.scheduler;
     private final ScriptedLog log = node.log;
-    private final ClusterClock clock = new ClusterClock(scheduler, 500);
-    private final ClusterTicker ticker = new ClusterTicker(clock, new Proposer(log, clock, scheduler), scheduler);
+    private final Leadership leadership = Leaderships.of(node.machine, log, scheduler);
     private final Reader reader = new Reader(
             node.machine,
             log,
-            ticker,
-            clock,
+            leadership,
             node.heldStates,
             new WaitHistory("here", node.machine.state(), 0, InstantSource.system()),
             node.catchUp,
@@ -122,7 +121,7 @@ class ReaderTest {
 
     @Test
     void aLinearizableReadOnTheLeaderProvesTheTimeAtWhichItCame() {
-        ticker.start(1, 5_000, Long.MAX_VALUE);
+        lead(1);
         scheduler.pass(100);
         reader.linearizable(reader.reading(X, ""), sinks.sink());
         scheduler.pass(100);
@@ -132,17 +131,17 @@ class ReaderTest {
 
     @Test
     void aLinearizableReadProvesNoTimeWhenTheLeaderIsAnotherByThen() {
-        ticker.start(1, 5_000, Long.MAX_VALUE);
+        lead(1);
         reader.linearizable(reader.reading(X, ""), sinks.sink());
-        ticker.stop();
-        ticker.start(3, 5_000, Long.MAX_VALUE);
+        leadership.following(null);
+        lead(3);
         log.caughtUp();
         assertThat(sinks.only().timeMillis()).isZero();
     }
 
     @Test
     void aReadOfANodeIsAnsweredAtOnceAndProvesNoTime() {
-        ticker.start(1, 5_000, Long.MAX_VALUE);
+        lead(1);
         put("old");
         reader.node(reader.reading(X, ""), sinks.sink());
         assertThat(value(sinks.only())).contains(Value.of("old"));
@@ -152,7 +151,7 @@ class ReaderTest {
 
     @Test
     void aReadOfASessionWaitsUntilTheNodeHasWhatTheSessionSaw() {
-        ticker.start(1, 5_000, Long.MAX_VALUE);
+        lead(1);
         put("old");
         reader.session(node.revision() + 1, reader.reading(X, ""), sinks.sink());
         assertThat(sinks.answers).isEmpty();
@@ -196,5 +195,11 @@ class ReaderTest {
 
     private static Query page(String after, long view) {
         return new Query.List(HubNode.NAMESPACE, AbsolutePath.ROOT, true, true, AbsolutePath.parse(after), 1, view);
+    }
+
+    private void lead(long term) {
+        node.machine.apply(new Entry(5_000, List.of(), 0));
+        leadership.leading(term, null);
+        assertThat(leadership.term()).isEqualTo(term);
     }
 }

@@ -3,7 +3,6 @@ package io.whatnot.core.state.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.engine.ScriptedLog;
-import io.whatnot.core.engine.VirtualScheduler;
 import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.engine.leader.MemoryLimit;
 import io.whatnot.core.model.ClusterCommand;
@@ -106,7 +105,7 @@ class EveryRequestHasARuleTest {
     void everyCommandOfClientsHasARightAndIsKnownToAddDataOrNot() {
         ScriptedLog full = new ScriptedLog();
         full.memory = new ReplicatedLog.Memory(1L << 30, 0, 99);
-        MemoryLimit limit = new MemoryLimit("here", full, new VirtualScheduler());
+        MemoryLimit limit = new MemoryLimit("here", full, List.of());
 
         Stream<String> found = kinds(Command.class)
                 .filter(kind -> !ClusterCommand.class.isAssignableFrom(kind)) // no node accepts them from a client

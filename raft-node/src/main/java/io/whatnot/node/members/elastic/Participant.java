@@ -265,22 +265,24 @@ final class Participant {
         }
 
         @Override
-        public CompletableFuture<Boolean> keepTtl(long millis) {
-            return keep(recorder -> recorder.keepTtl(millis));
+        public CompletableFuture<Boolean> keepTtl(long term, long millis) {
+            return keep(leader -> leader.term() == term
+                    ? leader.recorder().keepTtl(millis)
+                    : CompletableFuture.completedFuture(false));
         }
 
         @Override
         public CompletableFuture<Boolean> keepRevision(long revision) {
-            return keep(recorder -> {
+            return keep(leader -> {
                 self.keepRevision(revision);
-                return recorder.keepTopRevision();
+                return leader.recorder().keepTopRevision();
             });
         }
 
-        private CompletableFuture<Boolean> keep(Function<Recorder, CompletableFuture<Boolean>> how) {
+        private CompletableFuture<Boolean> keep(Function<Steward, CompletableFuture<Boolean>> how) {
             return onLoop(() -> inOffice()
                     .filter(it -> id.equals(self.id()))
-                    .map(it -> how.apply(it.recorder()))
+                    .map(how)
                     .orElseGet(() -> CompletableFuture.completedFuture(false)));
         }
 

@@ -96,6 +96,10 @@ final class Steward {
         return status.serves() && status.term() == term;
     }
 
+    long term() {
+        return term;
+    }
+
     Recorder recorder() {
         return recorder;
     }

@@ -147,8 +147,7 @@ class TakeoverTest {
     @Test
     void theRecoveryLastsForTheTtlInTheRecord() {
         World world = with(World.Kind.RECORD, 3);
-        CompletableFuture<Boolean> kept =
-                world.leader().orElseThrow().seat.owner.keepTtl(65_536);
+        CompletableFuture<Boolean> kept = keepTtl(world, 0);
         world.passUntil(kept::isDone);
         assertThat(kept).isCompletedWithValue(true);
         world.running().forEach(SimulatedInstance::kill);
@@ -159,11 +158,23 @@ class TakeoverTest {
     }
 
     @Test
+    void aTtlOfAnEarlierTermIsNotWritten() {
+        World world = with(World.Kind.RECORD, 3);
+        CompletableFuture<Boolean> kept = keepTtl(world, 1);
+        world.passUntil(kept::isDone);
+        assertThat(kept).isCompletedWithValue(false);
+    }
+
+    private static CompletableFuture<Boolean> keepTtl(World world, int termsAgo) {
+        SimulatedSeat seat = world.leader().orElseThrow().seat;
+        return seat.owner.keepTtl(seat.status().term() - termsAgo, 65_536);
+    }
+
+    @Test
     void noLongTtlIsKeptWithoutARecordOrWhileItIsOutOfReach() {
         for (World world : List.of(with(World.Kind.RECORD, 1), with(World.Kind.TRUSTED_LIST, 1))) {
             world.isPlatformUp = false;
-            CompletableFuture<Boolean> kept =
-                    world.leader().orElseThrow().seat.owner.keepTtl(65_536);
+            CompletableFuture<Boolean> kept = keepTtl(world, 0);
             world.passUntil(kept::isDone);
 
             assertThat(kept).isCompletedWithValue(false);

@@ -1,4 +1,4 @@
-package io.whatnot.core.engine.ingress;
+package io.whatnot.core.engine.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -35,7 +35,6 @@ class AdmissionTest {
     private final Admission admission = new Admission(scheduler);
     private final Map<Long, Long> sequences = new HashMap<>();
     private final List<Answer.Sink> underWay = new ArrayList<>();
-    private long term = 1;
     private NamespaceStateMachine machine = new NamespaceStateMachine();
     private long secrets;
 
@@ -96,7 +95,7 @@ class AdmissionTest {
     /** In how many milliseconds it may be asked again; 0 if it was let in. */
     private long retryMillis(Request request, boolean isPriority) {
         Sinks sinks = new Sinks();
-        admission.admit(term, machine.state(), request, isPriority, sinks.sink(), underWay::add);
+        admission.admit(machine.state(), request, isPriority, sinks.sink(), underWay::add);
         if (sinks.answers.isEmpty()) {
             return 0;
         }
@@ -208,16 +207,6 @@ class AdmissionTest {
 
         assertThat(ask(ann, "/b")).isPositive();
         assertThat(retryMillis(held, false)).isZero();
-    }
-
-    @Test
-    void aNewLeaderBeginsWithFullBuckets() {
-        limit(perSession(1, 1));
-        long ann = open("ann");
-        assertThat(ask(ann, "/a")).isZero();
-        assertThat(ask(ann, "/a")).isPositive();
-        term = 2;
-        assertThat(ask(ann, "/a")).isZero();
     }
 
     @Test

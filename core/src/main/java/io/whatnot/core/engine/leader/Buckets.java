@@ -1,4 +1,4 @@
-package io.whatnot.core.engine.ingress;
+package io.whatnot.core.engine.leader;
 
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -1,4 +1,4 @@
-package io.whatnot.core.engine.ingress;
+package io.whatnot.core.engine.leader;
 
 import io.whatnot.core.engine.base.Answer;
 import io.whatnot.core.model.LeaseCommand;
@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * all these buckets or, if refused, from none. A retry of an already answered request takes no tokens. Priority
  * requests are never refused.
  *
- * <p>The counts are local to this node and reset in each term: a new leader starts with full buckets.
+ * <p>The counts belong to one term, so a new leader starts with full buckets.
  */
-public final class Admission {
+final class Admission {
     private static final long IN_FLIGHT_AGAIN_MILLIS = 50;
 
     private final Scheduler scheduler;
@@ -33,25 +33,22 @@ public final class Admission {
     private final Buckets sessions = new Buckets();
     private final Buckets paths = new Buckets();
     private Rates rates = Rates.NONE;
-    private long term;
     /** Requests in flight by session. Tracked only while a limit is set; idle sessions have no entry. */
     private final Map<Long, Integer> inFlight = new ConcurrentHashMap<>();
 
-    public Admission(Scheduler scheduler) {
+    Admission(Scheduler scheduler) {
         this.scheduler = scheduler;
     }
 
     /**
      * Admits or refuses a request.
      *
-     * @param now the term that this node leads in
      * @param state this node's current state
      * @param isPriority whether the request is never refused, because it frees resources or keeps a session alive
      * @param sink receives the answer
      * @param then called if the request is admitted, with the sink to answer to
      */
-    void admit(
-            long now, State state, Request request, boolean isPriority, Answer.Sink sink, Consumer<Answer.Sink> then) {
+    void admit(State state, Request request, boolean isPriority, Answer.Sink sink, Consumer<Answer.Sink> then) {
         Rates limits = state.settings().rates();
         Session session = state.sessions().get(request.session());
         if (isPriority || session == null || limits.equals(Rates.NONE)) {
@@ -71,7 +68,7 @@ public final class Admission {
         if (!limits.isUnlimited()
                 && request.command() instanceof LeaseCommand.Acquire acquire
                 && !isAnswered(state, request)) {
-            Answer refusal = take(now, limits, session, acquire);
+            Answer refusal = take(limits, session, acquire);
             if (refusal != null) {
                 counted.answer(refusal);
                 return;
@@ -116,9 +113,8 @@ public final class Admission {
 
     // ---- rates
 
-    private synchronized @Nullable Answer take(long now, Rates limits, Session session, LeaseCommand.Acquire acquire) {
-        if (now != term || !limits.equals(rates)) {
-            term = now;
+    private synchronized @Nullable Answer take(Rates limits, Session session, LeaseCommand.Acquire acquire) {
+        if (!limits.equals(rates)) {
             rates = limits;
             identities.limit(limits.identityRate(), limits.identityBurst());
             sessions.limit(limits.sessionRate(), limits.sessionBurst());

@@ -1,4 +1,4 @@
-package io.whatnot.core.engine.ingress;
+package io.whatnot.core.engine.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

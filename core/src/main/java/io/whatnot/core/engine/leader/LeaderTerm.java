@@ -1,0 +1,118 @@
+package io.whatnot.core.engine.leader;
+
+import io.whatnot.core.engine.base.Answer;
+import io.whatnot.core.engine.base.ReplicatedLog;
+import io.whatnot.core.engine.observe.RecoveryProgress;
+import io.whatnot.core.model.Request;
+import io.whatnot.core.model.SessionCommand;
+import io.whatnot.core.state.State;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that a node has and does as the leader of one term. Nothing of it is used again in a later term.
+ *
+ * <p>Its duties run on the {@link TermLoop}: the activation, ticks, the first feature level, access control, the ttls on
+ * the members' disks, and the question for their memory. A request does not wait for that loop: it passes
+ * {@link LeaderRequests} and the {@link Proposer} on its caller's thread.
+ */
+public final class LeaderTerm {
+    private final NodeParts node;
+    private final TermLoop loop;
+    private final Leadership.Listener listener;
+    private final ClusterClock clock;
+    private final Proposer proposer;
+    private final ClusterTicker ticker;
+    private final FeatureLevelCoordinator levels;
+    private final MemoryPoll memory;
+    private final TtlSharing ttlSharing;
+    private final LeaderActivation activation;
+    private final LeaderRequests requests;
+    private volatile boolean isServing;
+
+    LeaderTerm(NodeParts node, TermLoop loop, Leadership.Listener listener) {
+        this.node = node;
+        this.loop = loop;
+        this.listener = listener;
+        this.clock = new ClusterClock(node.scheduler(), node.electionTimeoutMillis());
+        this.proposer = new Proposer(loop.term(), node.log(), clock, node.scheduler());
+        this.ticker = new ClusterTicker(loop, clock, proposer, RecoveryProgress.nextTickMillis(node.state()));
+        this.levels = new FeatureLevelCoordinator(node, loop, proposer);
+        this.memory = new MemoryPoll(node, loop);
+        this.ttlSharing = new TtlSharing(node, loop, proposer);
+        this.activation = new LeaderActivation(node, loop, levels, listener::isCurrent, this::serve);
+        this.requests = new LeaderRequests(node, proposer, memory, new Administration(node, loop.term(), levels));
+    }
+
+    void begin(ReplicatedLog.@Nullable Reforming reforming) {
+        activation.begin(reforming);
+    }
+
+    private void serve() {
+        // The time of a new cluster begins with 1: 0 stands for none.
+        clock.start(Math.max(1, node.state().timeMillis()));
+        isServing = true;
+        ticker.start();
+        levels.start();
+        new AccessBeginner(node, loop, proposer).start();
+        memory.start();
+        ttlSharing.start();
+        listener.serves();
+    }
+
+    void applied() {
+        activation.applied();
+    }
+
+    void deadlinesAre(State state) {
+        ticker.applied(RecoveryProgress.nextTickMillis(state));
+    }
+
+    /** Ends all duties, and answers the requests that wait here. */
+    void close() {
+        loop.end(() -> {
+            ticker.stop();
+            ttlSharing.releaseAll();
+        });
+        proposer.stop();
+    }
+
+    // ---- for any thread
+
+    public long number() {
+        return loop.term();
+    }
+
+    boolean isServing() {
+        return isServing;
+    }
+
+    boolean awaitsEpoch() {
+        return activation.awaitsEpoch();
+    }
+
+    MemoryLimit memory() {
+        return memory.limit();
+    }
+
+    /** The cluster time. It proves something only if this node still leads in this term afterwards. */
+    public long timeMillis() {
+        return clock.now();
+    }
+
+    /** Refuses a client's request, or appends it to the log. */
+    public void propose(DecodedRequest request, Answer.Sink sink) {
+        requests.propose(request, ttlSharing.guard(request.request().command(), sink));
+    }
+
+    /** Runs a task that proposes several requests, so that they can share an entry. */
+    public void gather(Runnable proposals) {
+        proposer.gather(proposals);
+    }
+
+    /** Closes a session in the name of its client, with a number that the client can't have used. */
+    public void closeSession(long session) {
+        Request close = new Request(session, Long.MAX_VALUE, 0, List.of(), "", new SessionCommand.Close());
+        proposer.submit(DecodedRequest.of(close), true, answer -> {});
+    }
+}
