@@ -1,5 +1,6 @@
 package io.whatnot.core.engine.leader;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.engine.ScriptedLog;
@@ -55,7 +56,7 @@ final class LeaderTermTest {
         leadership.leading(1, null);
 
         assertThat(roles).containsExactly("elected", "serves");
-        assertThat(leadership.serving().timeMillis()).isEqualTo(1_100);
+        assertThat(requireNonNull(leadership.serving()).timeMillis()).isEqualTo(1_100);
         assertThat(scheduler.pending()).isEqualTo(timers);
     }
 
@@ -69,7 +70,7 @@ final class LeaderTermTest {
         assertThat(log.all).isEmpty();
 
         leadership.leading(7, null);
-        assertThat(leadership.serving().timeMillis()).isEqualTo(1_000);
+        assertThat(requireNonNull(leadership.serving()).timeMillis()).isEqualTo(1_000);
         scheduler.pass(5_010);
         assertThat(log.all)
                 .isNotEmpty()
@@ -176,6 +177,6 @@ final class LeaderTermTest {
 
     private void propose(long session, long sequence, Command command) {
         Request request = new Request(session, sequence, 0, List.of(), "", command);
-        leadership.serving().propose(DecodedRequest.of(request), sinks.sink());
+        requireNonNull(leadership.serving()).propose(DecodedRequest.of(request), sinks.sink());
     }
 }

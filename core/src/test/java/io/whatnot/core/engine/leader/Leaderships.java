@@ -6,6 +6,7 @@ import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.time.Scheduler;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Makes a {@link Leadership} without an engine around it. */
 public final class Leaderships {
@@ -45,7 +46,7 @@ public final class Leaderships {
                     }
 
                     @Override
-                    public void follows(String leader) {
+                    public void follows(@Nullable String leader) {
                         roles.accept("follows");
                     }
                 });
