@@ -41,6 +41,11 @@ final class MessageClasses {
             }
         } catch (ReflectiveOperationException | InvalidProtocolBufferException e) {
             throw new LinkageError("a class of messages can't be used; check the version of protobuf-java", e);
+        } catch (NoSuchMethodError e) { // JRaft's classes call a method that protobuf had removed for some versions
+            throw new IllegalStateException(
+                    "a node in an application needs protobuf-java 4.32.1 or newer, because the Raft library can't read"
+                            + " its messages with the one on the class path. Raise that version in your build",
+                    e);
         } finally {
             protobuf.setFilter(earlier);
         }
