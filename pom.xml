@@ -47,7 +47,8 @@
     <hessian.version>3.5.6</hessian.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <!-- Generated code needs a library that is no older than its generator, and an application's BOM chooses the library.
-         So these are the oldest versions that Whatnot supports. client-sdk/samples/check runs with them. -->
+         So these are the oldest versions that the SDK supports. A node in an application needs a newer protobuf, for JRaft.
+         client-sdk/samples/check runs with both. -->
     <protobuf.oldest.version>4.28.3</protobuf.oldest.version>
     <grpc.oldest.version>1.80.0</grpc.oldest.version>
     <slf4j.version>2.0.20</slf4j.version>
