@@ -25,6 +25,9 @@
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-util</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
 
+    <!-- For core.wire.plain alone. The SDK and the node bring it. -->
+    <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><scope>provided</scope></dependency>
+
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
@@ -105,6 +108,7 @@
                     <exclude>io.grpc:grpc-netty</exclude>
                     <exclude>com.alipay.sofa:*</exclude>
                   </excludes>
+                  <includes><include>io.netty:*:*:*:provided</include></includes>
                 </bannedDependencies>
               </rules>
             </configuration>

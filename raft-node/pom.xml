@@ -50,7 +50,7 @@
     <!-- JRaft brings these in other versions, and all of Netty in one of 2019. Named here, they reach users as they are tested. -->
     <dependency><groupId>com.alipay.sofa</groupId><artifactId>bolt</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>com.alipay.sofa</groupId><artifactId>hessian</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>com.lmax</groupId><artifactId>disruptor</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>com.lmax</groupId><artifactId>disruptor</artifactId></dependency>
     <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><scope>runtime</scope></dependency>

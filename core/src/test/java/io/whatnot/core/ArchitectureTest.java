@@ -264,7 +264,18 @@ class ArchitectureTest {
         noClasses()
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.netty..", "io.grpc.netty..", "com.alipay..", "org.rocksdb..")
+                .resideInAnyPackage("io.grpc.netty..", "com.alipay..", "org.rocksdb..")
+                .check(CORE);
+    }
+
+    @Test
+    void onlyPlainFramesNeedNetty() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.whatnot.core.wire.plain")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.netty..", "io.whatnot.core.wire.plain")
                 .check(CORE);
     }
 

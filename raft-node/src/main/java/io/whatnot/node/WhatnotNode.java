@@ -23,7 +23,6 @@ import io.whatnot.node.members.fixed.folder.RaftLogOptions;
 import io.whatnot.node.net.GrowingPool;
 import io.whatnot.node.net.NodeTransport;
 import io.whatnot.node.net.PeerChannels;
-import io.whatnot.node.net.PeerLoops;
 import io.whatnot.node.net.TlsLibrary;
 import io.whatnot.node.port.etcd.EtcdMember;
 import io.whatnot.node.port.etcd.EtcdMethods;
@@ -62,13 +61,13 @@ public final class WhatnotNode implements AutoCloseable {
 
     private final NodeConfig config;
     private final SystemScheduler scheduler = new SystemScheduler("whatnot-ticker");
-    private final PeerLoops peerLoops = new PeerLoops();
     private final ExecutorService reads = new GrowingPool("whatnot-reads", 1, 2);
     private final ExecutorService watches = new GrowingPool("whatnot-watches", 1, 1);
     private final @Nullable ExecutorService queueSteps;
     private final @Nullable TlsFiles tlsFiles;
     private final GrpcWire peers;
     private final NodeLog log;
+    private final Runnable releaseLoop;
     private final Engine engine;
     private final AccessControl access;
     private final ClientServer server;
@@ -101,13 +100,15 @@ public final class WhatnotNode implements AutoCloseable {
                 opened.push(tlsFiles::close);
             }
             this.transport = transport(config, tlsFiles);
+            this.log = opener.open(transport);
+            this.releaseLoop = log.loop().use(); // the ports close after the log
+            opened.addLast(releaseLoop);
+            opened.push(log::close);
             this.peers = GrpcWire.checked(
-                    endpoint -> PeerChannels.open(endpoint, transport.toNodes(), peerLoops),
+                    endpoint -> PeerChannels.open(endpoint, transport.toNodes(), log.loop()),
                     PeerChannels::callingLoop,
                     scheduler);
             opened.push(peers::close);
-            this.log = opener.open(transport);
-            opened.push(log::close);
             this.engine = new Engine(
                     new Engine.Options(config.cluster(), config.self().client(), config.electionTimeoutMillis())
                             .withLevelMax(levelMax),
@@ -141,6 +142,7 @@ public final class WhatnotNode implements AutoCloseable {
             return new ClientServer(
                     Endpoints.address(config.listenClient()),
                     transport.forClients(),
+                    log.loop(),
                     ClientServer.Limits.of(config.connectionsMax()),
                     engine,
                     config.cluster(),
@@ -251,7 +253,8 @@ public final class WhatnotNode implements AutoCloseable {
                 scheduler,
                 reads);
         log.advertiseEtcd(settings.url());
-        return new EtcdPort(config, settings, new EtcdPort.Node(engine, methods, transport, hosts, Versions.OWN));
+        return new EtcdPort(
+                config, settings, new EtcdPort.Node(engine, methods, transport, log.loop(), hosts, Versions.OWN));
     }
 
     private List<EtcdMember> etcdMembers() {
@@ -470,6 +473,7 @@ public final class WhatnotNode implements AutoCloseable {
             tlsFiles.close();
         }
         stopThreads();
+        releaseLoop.run();
     }
 
     /** Waits for clients to move. They know the new leader and disconnect, unless they must use only this node. */
@@ -491,6 +495,5 @@ public final class WhatnotNode implements AutoCloseable {
         if (queueSteps != null) {
             queueSteps.shutdown();
         }
-        peerLoops.close();
     }
 }

@@ -1,6 +1,6 @@
 /**
  * The clock and timer for all code outside the state machine, which tests can advance manually. Also measures the
- * processor time of the process, and paces long writes.
+ * processor time of the process, paces long writes, and runs tasks one at a time.
  */
 @NullMarked
 @Internal

@@ -1,6 +1,5 @@
 package io.whatnot.node.net;
 
-import io.grpc.netty.NettyServerBuilder;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -8,7 +7,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.EventExecutor;
+import io.whatnot.core.wire.plain.Offer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -19,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,19 +34,17 @@ public final class BoundedListener implements AutoCloseable {
 
     private static final long WARN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** A connection that is idle for this time gets a ping. It is closed if no answer comes in the same time. */
-    private static final long KEEP_ALIVE_SECONDS = 5;
-
-    /** A new connection is closed if it does not finish its handshake in this time. */
-    private static final long HANDSHAKE_SECONDS_MAX = 10;
+    /** One remote address can have a connection to each address of this machine. */
+    private record Ends(
+            @Nullable SocketAddress local, @Nullable SocketAddress remote) {}
 
     private final String whose;
     private final int connectionsMax;
     private final int connectionsMaxOfAddress;
     private final Runnable refused;
-    private volatile @Nullable FailedHandshakes handshakes;
+    private final Reception.Placement placement;
     private final AtomicInteger connections = new AtomicInteger();
-    private final Map<SocketAddress, Channel> channels = new ConcurrentHashMap<>();
+    private final Map<Ends, Channel> channels = new ConcurrentHashMap<>();
     /** The number of connections from each address. */
     private final Map<InetAddress, Integer> byAddress = new ConcurrentHashMap<>();
 
@@ -54,7 +54,6 @@ public final class BoundedListener implements AutoCloseable {
     private final List<EventExecutor> listening = new CopyOnWriteArrayList<>();
 
     private final Sockets sockets;
-    private final ChannelFactory<ServerChannel> serverChannels = this::serverChannel;
     private final EventLoopGroup loops;
     private final Runnable releaseLoops;
 
@@ -64,20 +63,32 @@ public final class BoundedListener implements AutoCloseable {
      * @param connectionsMax the most connections at once
      * @param refused called for each connection that is over the limit
      */
-    public static BoundedListener forClients(int connectionsMax, Runnable refused) {
-        return withOwnLoops("clients", Sockets.available(), connectionsMax, connectionsMax, refused);
+    public static BoundedListener forClients(int connectionsMax, Runnable refused, LogLoop log) {
+        return sharing(log, "clients", connectionsMax, refused);
     }
 
     /** The same for the server of etcd's clients. */
-    public static BoundedListener forEtcd(int connectionsMax, Runnable refused) {
-        return withOwnLoops("etcd", Sockets.available(), connectionsMax, connectionsMax, refused);
+    public static BoundedListener forEtcd(int connectionsMax, Runnable refused, LogLoop log) {
+        return sharing(log, "etcd", connectionsMax, refused);
     }
 
-    /** The same for the server of other nodes, which runs on the {@link PeerLoops}. */
-    public static BoundedListener forNodes(int connectionsMax) {
+    private static BoundedListener sharing(LogLoop log, String whose, int connectionsMax, Runnable refused) {
+        Reception.Placement placement = (connection, offer) -> log.placeFor(connection);
+        return withOwnLoops(whose, Sockets.available(), placement, connectionsMax, connectionsMax, refused);
+    }
+
+    /** The same for the server of other nodes. It runs on the {@link PeerLoops}, except for the connections with entries. */
+    public static BoundedListener forNodes(int connectionsMax, LogLoop log) {
         PeerLoops loops = new PeerLoops();
         return new BoundedListener(
-                "nodes", Sockets.available(), loops.group(), loops::close, connectionsMax, connectionsMax, () -> {});
+                "nodes",
+                Sockets.available(),
+                loops.group(),
+                loops::close,
+                (connection, offer) -> offer == Offer.ENTRIES ? log.loop() : null,
+                connectionsMax,
+                connectionsMax,
+                () -> {});
     }
 
     /**
@@ -87,15 +98,22 @@ public final class BoundedListener implements AutoCloseable {
      * @param connectionsMaxOfAddress the most connections from one address
      */
     public static BoundedListener forHttp(int connectionsMax, int connectionsMaxOfAddress) {
-        return withOwnLoops("http", Sockets.JDK, connectionsMax, connectionsMaxOfAddress, () -> {});
+        return withOwnLoops(
+                "http", Sockets.JDK, (connection, offer) -> null, connectionsMax, connectionsMaxOfAddress, () -> {});
     }
 
     private static BoundedListener withOwnLoops(
-            String whose, Sockets sockets, int connectionsMax, int connectionsMaxOfAddress, Runnable refused) {
+            String whose,
+            Sockets sockets,
+            Reception.Placement placement,
+            int connectionsMax,
+            int connectionsMaxOfAddress,
+            Runnable refused) {
         int count = Math.max(2, Runtime.getRuntime().availableProcessors());
         EventLoopGroup loops = sockets.eventLoops(count, "whatnot-" + whose + "-io");
         Runnable release = () -> loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-        return new BoundedListener(whose, sockets, loops, release, connectionsMax, connectionsMaxOfAddress, refused);
+        return new BoundedListener(
+                whose, sockets, loops, release, placement, connectionsMax, connectionsMaxOfAddress, refused);
     }
 
     private BoundedListener(
@@ -103,6 +121,7 @@ public final class BoundedListener implements AutoCloseable {
             Sockets sockets,
             EventLoopGroup loops,
             Runnable releaseLoops,
+            Reception.Placement placement,
             int connectionsMax,
             int connectionsMaxOfAddress,
             Runnable refused) {
@@ -113,30 +132,38 @@ public final class BoundedListener implements AutoCloseable {
         this.refused = refused;
         this.loops = loops;
         this.releaseLoops = releaseLoops;
+        this.placement = placement;
     }
 
-    /** Makes a gRPC server use this listener and ping idle connections. */
-    public NettyServerBuilder listen(NettyServerBuilder server) {
-        explainingHandshakes();
-        return server.channelFactory(serverChannels)
-                .bossEventLoopGroup(loops)
-                .workerEventLoopGroup(loops)
-                .handshakeTimeout(HANDSHAKE_SECONDS_MAX, TimeUnit.SECONDS)
-                .permitKeepAliveTime(1, TimeUnit.SECONDS)
-                .permitKeepAliveWithoutCalls(true)
-                .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
-    }
-
-    /** Logs why the TLS of a connection does not fit. A gRPC server does so anyway. */
-    public BoundedListener explainingHandshakes() {
-        handshakes = new FailedHandshakes(whose);
-        return this;
-    }
-
-    /** A Netty server that uses this listener, for protocols other than gRPC. */
+    /** A Netty server that uses this listener, and gets its connections at once. */
     public ServerBootstrap bootstrap() {
-        return new ServerBootstrap().channelFactory(serverChannels).group(loops);
+        ChannelFactory<ServerChannel> factory =
+                () -> serverChannel((connection, server) -> server.fireChannelRead(connection));
+        return new ServerBootstrap().channelFactory(factory).group(loops);
+    }
+
+    /**
+     * A Netty server that gets its connections from a {@link Reception}: after TLS, and with four bytes at least.
+     *
+     * @param tls null for plain text
+     */
+    public ServerBootstrap bootstrap(@Nullable SslContext tls) {
+        return new ServerBootstrap().channelFactory(receiving(tls, false)).group(loops, Reception.keepingLoops());
+    }
+
+    ChannelFactory<ServerChannel> receiving(@Nullable SslContext tls, boolean speaksPlain) {
+        Reception reception = new Reception(whose, tls, loops, placement, speaksPlain);
+        return () -> serverChannel(reception::receive);
+    }
+
+    EventLoopGroup loops() {
+        return loops;
+    }
+
+    /** Null if there is no such connection. */
+    @Nullable
+    Channel connection(@Nullable SocketAddress local, @Nullable SocketAddress remote) {
+        return channels.get(new Ends(local, remote));
     }
 
     /** How many connections there are. */
@@ -144,9 +171,9 @@ public final class BoundedListener implements AutoCloseable {
         return connections.get();
     }
 
-    /** Closes the connection to this remote address, if there is one, and discards unsent data. */
-    public void disconnect(SocketAddress remote) {
-        Channel channel = channels.get(remote);
+    /** Closes the connection with these ends, if there is one, and discards unsent data. */
+    public void disconnect(@Nullable SocketAddress local, @Nullable SocketAddress remote) {
+        Channel channel = connection(local, remote);
         if (channel != null) {
             channel.close();
         }
@@ -177,9 +204,10 @@ public final class BoundedListener implements AutoCloseable {
         InetAddress address = ((InetSocketAddress) remote).getAddress();
         int ofAddress = byAddress.merge(address, 1, Integer::sum);
         if (connections.incrementAndGet() <= connectionsMax && ofAddress <= connectionsMaxOfAddress) {
-            channels.put(remote, channel);
+            Ends ends = new Ends(channel.localAddress(), remote);
+            channels.put(ends, channel);
             channel.closeFuture().addListener(closed -> {
-                channels.remove(remote, channel);
+                channels.remove(ends, channel);
                 leave(address);
             });
             return true;
@@ -204,7 +232,7 @@ public final class BoundedListener implements AutoCloseable {
         byAddress.computeIfPresent(address, (same, count) -> count == 1 ? null : count - 1);
     }
 
-    private ServerChannel serverChannel() {
+    private ServerChannel serverChannel(BiConsumer<Channel, ChannelHandlerContext> admitted) {
         ServerChannel server = sockets.serverChannel();
         server.pipeline().addLast(new ChannelInboundHandlerAdapter() {
             @Override
@@ -217,11 +245,7 @@ public final class BoundedListener implements AutoCloseable {
             public void channelRead(ChannelHandlerContext context, Object accepted) {
                 Channel channel = (Channel) accepted;
                 if (admits(channel)) {
-                    FailedHandshakes ofGrpc = handshakes;
-                    if (ofGrpc != null) {
-                        ofGrpc.watch(channel);
-                    }
-                    context.fireChannelRead(channel);
+                    admitted.accept(channel, context);
                 } else {
                     channel.unsafe().closeForcibly();
                 }

@@ -36,6 +36,9 @@ final class FailedHandshakes {
     /** The fatal alert protocol_version (RFC 8446, section 6). It tells a client in plain text that the port uses TLS. */
     private static final String TLS_ALERT = "15030300020246";
 
+    /** An empty SETTINGS frame. It tells a client with TLS that the port has none. */
+    private static final String HTTP2_GREETING = "000000040000000000";
+
     /**
      * How the JDK and BoringSSL word a missing or refused certificate. Handshakes also fail in a healthy cluster, with
      * other words, when a peer stops.
@@ -56,7 +59,7 @@ final class FailedHandshakes {
         this.whose = whose;
     }
 
-    /** Watches a connection that gRPC has not got yet. */
+    /** Watches a connection that has not read anything yet. */
     void watch(Channel channel) {
         channel.pipeline().addFirst(new FirstBytes(((InetSocketAddress) channel.remoteAddress()).getHostString()));
     }
@@ -133,9 +136,7 @@ final class FailedHandshakes {
          */
         private void refuse(ChannelHandlerContext context, boolean hasTls) {
             refused = true;
-            if (hasTls) {
-                context.writeAndFlush(Unpooled.wrappedBuffer(HexFormat.of().parseHex(TLS_ALERT)));
-            }
+            context.writeAndFlush(Unpooled.wrappedBuffer(HexFormat.of().parseHex(hasTls ? TLS_ALERT : HTTP2_GREETING)));
             warn(host, (hasTls ? "it has no TLS, and this node has" : "it has TLS, and this node has none") + ADVICE);
             context.executor().schedule(() -> context.close(), 1, TimeUnit.SECONDS);
         }

@@ -5,10 +5,13 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelFactory;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.internal.ThreadExecutorMap;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.NodeChannel;
+import io.whatnot.core.wire.plain.Offer;
+import io.whatnot.core.wire.plain.PlainClient;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +35,25 @@ public final class PeerChannels {
         return builder(endpoint, credentials).build();
     }
 
-    /** The same on the event loops of a node, instead of gRPC's own. */
+    /** The same with plain frames, on the event loops of a node. */
     public static ManagedChannel open(String endpoint, ChannelCredentials credentials, PeerLoops loops) {
-        ChannelFactory<SocketChannel> sockets = Sockets.available()::channel;
+        return open(endpoint, credentials, loops.group(), Offer.PLAIN);
+    }
+
+    /** The same for entries and commands. This end runs on the log's loop, and the other node puts its end on its own. */
+    public static ManagedChannel open(String endpoint, ChannelCredentials credentials, LogLoop log) {
+        return open(endpoint, credentials, log.loop(), Offer.ENTRIES);
+    }
+
+    private static ManagedChannel open(
+            String endpoint, ChannelCredentials credentials, EventLoopGroup loops, Offer offer) {
+        PlainClient plain = new PlainClient(offer);
+        ChannelFactory<SocketChannel> sockets =
+                () -> plain.prepare(Sockets.available().channel());
         return builder(endpoint, credentials)
-                .eventLoopGroup(loops.group())
+                .eventLoopGroup(loops)
                 .channelFactory(sockets)
+                .intercept(plain)
                 .build();
     }
 

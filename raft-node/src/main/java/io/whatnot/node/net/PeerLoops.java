@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A use of the process's event loops for connections between nodes, in both directions. They end with their last use.
- * Clients have other loops, so that a crowd of them delays no heartbeat.
+ * A use of the process's event loops for heartbeats, votes and Whatnot's own requests between nodes, in both directions.
+ * They end with their last use. Clients and entries have other loops, so that they delay no heartbeat.
  *
  * <p>As a scheduler, it runs its tasks on one of the loops, so the time-outs of a connection need no thread.
  */
@@ -22,9 +22,9 @@ public final class PeerLoops implements Scheduler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLoops.class);
 
     /** At shutdown, the loops run until no task has come for this long. Channels that are closing still send some. */
-    private static final long QUIET_MILLIS = 100;
+    static final long QUIET_MILLIS = 100;
 
-    private static final long SHUTDOWN_MILLIS_MAX = 1_000;
+    static final long SHUTDOWN_MILLIS_MAX = 1_000;
 
     private static final class Shared {
         private int uses;
@@ -32,9 +32,7 @@ public final class PeerLoops implements Scheduler, AutoCloseable {
 
         synchronized EventLoopGroup acquire() {
             if (group == null) {
-                // A leader has few peers, and one busy connection to each.
-                int count = Runtime.getRuntime().availableProcessors() <= 4 ? 2 : 4;
-                EventLoopGroup loops = Sockets.available().eventLoops(count, "whatnot-nodes-io");
+                EventLoopGroup loops = Sockets.available().eventLoops(1, "whatnot-nodes-io");
                 loops.forEach(loop -> loop.execute(() -> {})); // creating a thread may fail later
                 group = loops;
             }

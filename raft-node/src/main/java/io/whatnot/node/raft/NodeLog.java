@@ -1,6 +1,7 @@
 package io.whatnot.node.raft;
 
 import io.whatnot.core.engine.base.ReplicatedLog;
+import io.whatnot.node.net.LogLoop;
 import io.whatnot.node.raft.base.RaftMember;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,9 @@ public interface NodeLog extends ReplicatedLog {
 
     /** This node's role in one word, such as leader or follower. */
     String role();
+
+    /** The event loop of the log. It may outlive this object. */
+    LogLoop loop();
 
     /** All known members. */
     List<Listed> members();

@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.node.net.GrowingPool;
+import io.whatnot.node.net.LogLoop;
 import io.whatnot.node.net.NodeTransport;
 import io.whatnot.node.raft.transport.FirstReleaseGuard;
 import io.whatnot.node.raft.transport.RaftNodeOptions;
@@ -37,11 +38,11 @@ public final class RaftPort implements AutoCloseable {
      *
      * @param cluster nodes that give another name are refused
      */
-    public RaftPort(String cluster, String listen, NodeTransport transport) {
+    public RaftPort(String cluster, String listen, NodeTransport transport, boolean logOnDisk) {
         this.cluster = cluster;
         this.listen = listen;
         this.transport = transport;
-        this.server = new RaftRpcServer(cluster, Endpoints.address(listen), transport.forNodes(), threads);
+        this.server = new RaftRpcServer(cluster, Endpoints.address(listen), transport.forNodes(), threads, logOnDisk);
     }
 
     /** Keeps away the nodes of other clusters and of the first release. Call before any other method. */
@@ -69,6 +70,10 @@ public final class RaftPort implements AutoCloseable {
 
     public RaftRpcServer server() {
         return server;
+    }
+
+    public LogLoop loop() {
+        return server.loop();
     }
 
     /** Runs the requests of other nodes that may block. */

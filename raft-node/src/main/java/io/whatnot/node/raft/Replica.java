@@ -16,6 +16,7 @@ import io.whatnot.node.raft.jraft.EarlyElection;
 import io.whatnot.node.raft.jraft.JRaftFollower;
 import io.whatnot.node.raft.jraft.JRaftNodes;
 import io.whatnot.node.raft.jraft.JRaftOptions;
+import io.whatnot.node.raft.jraft.JRaftQueues;
 import io.whatnot.node.raft.jraft.RaftProcessors;
 import io.whatnot.node.raft.jraft.ReadIndexCall;
 import io.whatnot.node.raft.log.ReplicaStore;
@@ -57,6 +58,9 @@ public final class Replica implements AutoCloseable {
     private final FatalError fatal;
     private final ExecutorService snapshotThread =
             Executors.newSingleThreadExecutor(Threads.named("whatnot-snapshot-"));
+    /** Null with the log on disk, whose appends and reads wait. */
+    private final @Nullable JRaftQueues queues;
+
     private final CommitNotices notices;
     private final HeapGauge heap;
     private final LeaderChanges leaderChanges;
@@ -89,6 +93,7 @@ public final class Replica implements AutoCloseable {
         this.rules = rules;
         this.port = port;
         this.fatal = fatal;
+        this.queues = store.isOnDisk() ? null : new JRaftQueues(port.loop(), store::isWritingMetadata);
         this.notices = new CommitNotices(port.scheduler());
         this.heap = new HeapGauge(
                 // The log is cut at each snapshot, so it reaches its bound only if snapshots take very long.
@@ -119,6 +124,7 @@ public final class Replica implements AutoCloseable {
                 options.electionTimeoutMillis());
         server.onLeaderStreamClosed(early::streamClosed);
         server.handleOnEventLoop(this::isQuick);
+        server.handleAside(this::mayWait);
         this.processors = RaftProcessors.register(
                 server,
                 port.threads(),
@@ -179,14 +185,16 @@ public final class Replica implements AutoCloseable {
                 notices);
         machine = fsm;
         RaftNodeOptions nodeOptions = port.options(rules.name(), rules, store.isOnDisk());
-        JRaftOptions.configure(nodeOptions, store, options.electionTimeoutMillis(), options.electionDelayMillisMax());
+        JRaftOptions.configure(
+                nodeOptions, store, queues, options.electionTimeoutMillis(), options.electionDelayMillisMax());
         nodeOptions.setFsm(fsm);
         nodeOptions.setNotices(notices);
+        nodeOptions.setLoop(port.loop());
         // A leader serves nobody until it has applied all entries, so let another node win. If none can, little time is
         // lost: without a leader nothing more is committed, so this node finishes and then asks for votes.
         nodeOptions.setReadyToLead(() -> !fsm.isApplying());
         nodeOptions.setInitialConf(initial);
-        Node started = JRaftNodes.start(group, PeerIds.of(rules.self()), nodeOptions, store.volatileFolder());
+        Node started = JRaftNodes.start(group, PeerIds.of(rules.self()), nodeOptions, store.volatileFolder(), queues);
         if (started == null) {
             fatal.stop("its log and its snapshots do not belong together. " + store.remedy());
             return false;
@@ -231,6 +239,9 @@ public final class Replica implements AutoCloseable {
         }
         processors.forEach(port.server()::unregisterProcessor);
         snapshotThread.shutdownNow();
+        if (queues != null) {
+            queues.close();
+        }
     }
 
     // ---- for the engine; see ReplicatedLog
@@ -313,6 +324,11 @@ public final class Replica implements AutoCloseable {
                 && heartbeat.getTerm() == rules.term()
                 && fsm != null
                 && heartbeat.getCommittedIndex() - fsm.appliedIndex() < JRaftOptions.QUEUE_SIZE / 2;
+    }
+
+    /** Whether entries would wait for a term or a vote to be saved. */
+    private boolean mayWait(AppendEntriesRequest entries) {
+        return store.isWritingMetadata() || entries.getTerm() > rules.term();
     }
 
     public boolean hasRoom() {

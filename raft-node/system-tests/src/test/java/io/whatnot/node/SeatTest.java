@@ -484,7 +484,7 @@ final class SeatTest {
 
         String endpoint = FreePorts.pairs(1).get(0);
         try (RaftPort ofNode =
-                new RaftPort("shop", "127.0.0.1:" + (Endpoints.port(endpoint) + 1), NodeTransport.PLAIN_TEXT)) {
+                new RaftPort("shop", "127.0.0.1:" + (Endpoints.port(endpoint) + 1), NodeTransport.PLAIN_TEXT, false)) {
             ofNode.listen("");
             assertThatThrownBy(() -> call(caller, endpoint))
                     .hasMessageContaining("this is cluster \"shop\", not \"shop (elastic)\"");

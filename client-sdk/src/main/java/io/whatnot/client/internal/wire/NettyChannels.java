@@ -4,7 +4,9 @@ import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.internal.ThreadExecutorMap;
 import io.whatnot.client.Tls;
@@ -16,6 +18,8 @@ import io.whatnot.core.wire.NodeChannel;
 import io.whatnot.core.wire.TlsFiles;
 import io.whatnot.core.wire.Tokens;
 import io.whatnot.core.wire.Wire;
+import io.whatnot.core.wire.plain.Offer;
+import io.whatnot.core.wire.plain.PlainClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -93,10 +97,13 @@ public final class NettyChannels implements AutoCloseable {
         if (opened.size() >= OPENED_MAX) {
             opened.clear();
         }
+        PlainClient plain = new PlainClient(Offer.PLAIN);
+        ChannelFactory<SocketChannel> sockets = () -> plain.prepare(new NioSocketChannel());
         return NettyChannelBuilder.forTarget(Endpoints.target(endpoint), credentials)
                 .defaultServiceConfig(opened.add(endpoint) ? null : SHUFFLED)
                 .eventLoopGroup(loops)
-                .channelType(NioSocketChannel.class)
+                .channelFactory(sockets)
+                .intercept(plain)
                 .maxInboundMessageSize(FRAME_BYTES_MAX)
                 .flowControlWindow(4 << 20)
                 .keepAliveTime(NodeChannel.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)

@@ -1,7 +1,6 @@
 package io.whatnot.core.engine.keys;
 
 import io.whatnot.core.engine.base.Greeting;
-import io.whatnot.core.engine.base.SerialExecutor;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.KeyChange;
@@ -13,6 +12,7 @@ import io.whatnot.core.state.State;
 import io.whatnot.core.state.keys.KeyHistory;
 import io.whatnot.core.state.keys.KeySpace;
 import io.whatnot.core.time.Scheduler;
+import io.whatnot.core.time.SerialExecutor;
 import io.whatnot.core.wire.StreamFailure;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

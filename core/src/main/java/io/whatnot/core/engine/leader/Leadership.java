@@ -1,8 +1,8 @@
 package io.whatnot.core.engine.leader;
 
 import io.whatnot.core.engine.base.ReplicatedLog;
-import io.whatnot.core.engine.base.SerialExecutor;
 import io.whatnot.core.state.State;
+import io.whatnot.core.time.SerialExecutor;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.whatnot.core.engine.observe;
 
-import io.whatnot.core.engine.base.SerialExecutor;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.state.State;
+import io.whatnot.core.time.SerialExecutor;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.engine.ScriptedLog;
 import io.whatnot.core.engine.VirtualScheduler;
-import io.whatnot.core.engine.base.SerialExecutor;
 import io.whatnot.core.time.Scheduler;
+import io.whatnot.core.time.SerialExecutor;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

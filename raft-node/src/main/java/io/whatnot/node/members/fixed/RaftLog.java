@@ -15,6 +15,7 @@ import io.whatnot.node.members.fixed.recovery.Bootstrap;
 import io.whatnot.node.members.fixed.recovery.Elections;
 import io.whatnot.node.members.fixed.recovery.Rejoin;
 import io.whatnot.node.members.fixed.recovery.TermJump;
+import io.whatnot.node.net.LogLoop;
 import io.whatnot.node.raft.NodeLog;
 import io.whatnot.node.raft.RaftPort;
 import io.whatnot.node.raft.Replica;
@@ -66,7 +67,7 @@ public final class RaftLog implements NodeLog {
         this.options = options;
         this.folder = DataFolder.open(options, fatal);
         this.metadata = folder.metadata();
-        this.port = new RaftPort(options.cluster(), options.listen(), options.transport());
+        this.port = new RaftPort(options.cluster(), options.listen(), options.transport(), folder.isOnDisk());
         Scheduler scheduler = port.scheduler();
         port.restrict(
                 this::clusterId,
@@ -167,6 +168,11 @@ public final class RaftLog implements NodeLog {
     @Override
     public boolean usesNetwork() {
         return true;
+    }
+
+    @Override
+    public LogLoop loop() {
+        return port.loop();
     }
 
     @Override

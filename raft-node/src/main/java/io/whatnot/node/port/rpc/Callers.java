@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class Callers implements ServerInterceptor {
     private static final Context.Key<Peer> PEER = Context.keyWithDefault("whatnot-peer", Peer.at(Origin.ELSEWHERE));
     private static final Context.Key<SocketAddress> REMOTE = Context.key("whatnot-remote");
+    private static final Context.Key<SocketAddress> LOCAL = Context.key("whatnot-local");
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -44,6 +45,11 @@ final class Callers implements ServerInterceptor {
     /** The remote address of the call that is starting; null if there is none. */
     static @Nullable SocketAddress remote() {
         return REMOTE.get();
+    }
+
+    /** The same for this node's address. */
+    static @Nullable SocketAddress local() {
+        return LOCAL.get();
     }
 
     /** The remote address without the port; empty if there is none. */
@@ -74,7 +80,8 @@ final class Callers implements ServerInterceptor {
             call.close(Status.UNAUTHENTICATED.withDescription(e.getMessage()), new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        Context context = Context.current().withValues(PEER, peer, REMOTE, socket);
+        SocketAddress local = call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR);
+        Context context = Context.current().withValues(PEER, peer, REMOTE, socket, LOCAL, local);
         return Contexts.interceptCall(context, call, headers, next);
     }
 

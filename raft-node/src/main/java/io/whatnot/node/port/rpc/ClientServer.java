@@ -5,7 +5,6 @@ import io.grpc.Server;
 import io.grpc.ServerCredentials;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.whatnot.core.engine.Engine;
 import io.whatnot.core.protocol.v1.V1;
@@ -18,6 +17,8 @@ import io.whatnot.node.access.Gatekeeper;
 import io.whatnot.node.access.NodeHosts;
 import io.whatnot.node.access.Passwords.Outcome;
 import io.whatnot.node.net.BoundedListener;
+import io.whatnot.node.net.GrpcPort;
+import io.whatnot.node.net.LogLoop;
 import io.whatnot.node.net.PeerChannels;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -69,6 +70,7 @@ public final class ClientServer implements AutoCloseable {
     public ClientServer(
             InetSocketAddress address,
             ServerCredentials credentials,
+            LogLoop log,
             Limits limits,
             Engine engine,
             String cluster,
@@ -77,23 +79,22 @@ public final class ClientServer implements AutoCloseable {
             Supplier<V1.StatusReply> status,
             @Nullable Supplier<CompletableFuture<String>> found)
             throws IOException {
-        listener = BoundedListener.forClients(limits.connectionsMax, engine::connectionRefused);
+        listener = BoundedListener.forClients(limits.connectionsMax, engine::connectionRefused, log);
         FoundCalls founding = new FoundCalls(engine, gatekeeper, status, found);
-        NettyServerBuilder builder = listener.listen(NettyServerBuilder.forAddress(address, credentials))
-                .directExecutor()
-                .maxInboundMessageSize(FRAME_BYTES_MAX)
-                .maxInboundMetadataSize(Tokens.HEADER_BYTES_MAX)
-                .maxConcurrentCallsPerConnection(STREAMS_MAX)
-                .maxConnectionIdle(limits.idleMillis, TimeUnit.MILLISECONDS)
-                .addStreamTracerFactory(new BrokenStreams(engine))
-                .addStreamTracerFactory(new LoginSize())
-                .intercept(new LoginCalls())
-                .intercept(new Callers(
-                        new Authenticator(cluster, nodes, gatekeeper), gatekeeper)) // the last interceptor runs first
-                .addService(
-                        LimitedMessages.of(new Service(engine, gatekeeper, listener, status, founding).bindService()));
         try {
-            server = builder.build().start();
+            server = GrpcPort.server(listener, address, credentials, FRAME_BYTES_MAX)
+                    .maxInboundMetadataSize(Tokens.HEADER_BYTES_MAX)
+                    .maxConcurrentCallsPerConnection(STREAMS_MAX)
+                    .maxConnectionIdle(limits.idleMillis, TimeUnit.MILLISECONDS)
+                    .addStreamTracerFactory(new BrokenStreams(engine))
+                    .addStreamTracerFactory(new LoginSize())
+                    .intercept(new LoginCalls())
+                    // the last interceptor runs first
+                    .intercept(new Callers(new Authenticator(cluster, nodes, gatekeeper), gatekeeper))
+                    .addService(LimitedMessages.of(
+                            new Service(engine, gatekeeper, listener, status, founding).bindService()))
+                    .build()
+                    .start();
         } catch (IOException e) {
             listener.close();
             throw e;
@@ -176,7 +177,8 @@ public final class ClientServer implements AutoCloseable {
         /** Returns an action that closes the connection of the call that is starting. */
         private Runnable disconnecting() {
             SocketAddress remote = Callers.remote();
-            return remote == null ? () -> {} : () -> listener.disconnect(remote);
+            SocketAddress local = Callers.local();
+            return () -> listener.disconnect(local, remote);
         }
 
         @Override

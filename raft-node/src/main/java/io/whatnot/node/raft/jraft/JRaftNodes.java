@@ -20,14 +20,22 @@ public final class JRaftNodes {
      * Returns null if JRaft refuses its log and snapshots.
      *
      * @param descriptions see {@link JRaftGlobals#keepDescriptionsIn}
+     * @param queues null if JRaft keeps its own threads
      */
-    public static @Nullable Node start(String group, PeerId self, NodeOptions options, Path descriptions) {
+    public static @Nullable Node start(
+            String group, PeerId self, NodeOptions options, Path descriptions, @Nullable JRaftQueues queues) {
         JRaftGlobals.INSTANCE.acquire(options, descriptions);
         NodeManager.getInstance().addAddress(self.getEndpoint());
         Node made = RaftServiceFactory.createRaftNode(group, self);
         boolean started = false;
         try {
+            if (queues != null) {
+                queues.attach(made, group);
+            }
             started = made.init(options);
+            if (started && queues != null) {
+                queues.moveReads();
+            }
         } catch (IllegalStateException e) {
             LOG.error("JRaft can't start", e);
         } finally {

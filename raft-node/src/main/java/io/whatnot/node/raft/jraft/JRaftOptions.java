@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import io.whatnot.node.raft.log.ReplicaStore;
+import org.jspecify.annotations.Nullable;
 
 /** How Whatnot configures JRaft. */
 public final class JRaftOptions {
@@ -19,8 +20,13 @@ public final class JRaftOptions {
 
     private JRaftOptions() {}
 
+    /** @param queues null if JRaft keeps its own threads */
     public static void configure(
-            NodeOptions nodeOptions, ReplicaStore store, int electionTimeoutMillis, int electionDelayMillisMax) {
+            NodeOptions nodeOptions,
+            ReplicaStore store,
+            @Nullable JRaftQueues queues,
+            int electionTimeoutMillis,
+            int electionDelayMillisMax) {
         nodeOptions.setElectionTimeoutMs(electionTimeoutMillis);
         nodeOptions.setSnapshotIntervalSecs(0); // by size, not by time
         nodeOptions.setDisableCli(true);
@@ -45,6 +51,9 @@ public final class JRaftOptions {
 
             @Override
             public SnapshotStorage createSnapshotStorage(NodeOptions options) {
+                if (queues != null) {
+                    queues.moveWrites();
+                }
                 return store.snapshotStorage(options.getRaftOptions());
             }
         });

@@ -4,17 +4,23 @@ import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.NodeChannel;
+import io.whatnot.node.net.LogLoop;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The streams and channels of one {@link RaftRpcClient}. They open on demand. With each new channel, those to departed
  * nodes are dropped, so they don't pile up when addresses change.
  */
 final class PeerStreams {
+    interface Connector {
+        /** @param loop null unless the channel is for entries */
+        ManagedChannel open(String endpoint, ChannelCredentials credentials, @Nullable LogLoop loop);
+    }
+
     private final Scheduler scheduler;
-    private final BiFunction<String, ChannelCredentials, ManagedChannel> connect;
+    private final Connector connect;
 
     /** Two channels to each node: one for heartbeats and votes, and one for all other messages. */
     private final Map<String, NodeChannel> channels = new ConcurrentHashMap<>();
@@ -22,7 +28,7 @@ final class PeerStreams {
     private final Map<String, RaftStream> streams = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    PeerStreams(Scheduler scheduler, BiFunction<String, ChannelCredentials, ManagedChannel> connect) {
+    PeerStreams(Scheduler scheduler, Connector connect) {
         this.scheduler = scheduler;
         this.connect = connect;
     }
@@ -33,7 +39,9 @@ final class PeerStreams {
         if (open != null && !open.isOver()) {
             return open;
         }
-        String connection = (lane.equals(RaftStream.VOTE_LANE) ? "votes to " : "data to ") + endpoint;
+        boolean isForVotes = lane.equals(RaftStream.VOTE_LANE);
+        String connection = (isForVotes ? "votes to " : "data to ") + endpoint;
+        LogLoop loop = isForVotes ? null : mine.loop();
         if (!channels.containsKey(connection)) {
             dropAbandoned();
         }
@@ -44,7 +52,7 @@ final class PeerStreams {
             NodeChannel channel = channels.computeIfAbsent(
                     connection,
                     absent -> NodeChannel.checked(
-                            () -> connect.apply(endpoint, mine.credentials()), scheduler, this::suspectAll));
+                            () -> connect.open(endpoint, mine.credentials(), loop), scheduler, this::suspectAll));
             if (closed) { // close() may have missed the channel
                 channel.close();
             }

@@ -3,6 +3,7 @@ package io.whatnot.node.raft.transport;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
+import io.whatnot.node.net.LogLoop;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ public final class RaftNodeOptions extends NodeOptions {
     private final boolean logOnDisk;
     private @Nullable CommitNotices notices;
     private @Nullable FirstReleaseGuard guard;
+    private @Nullable LogLoop loop;
     private LongSupplier clusterId = () -> 0;
     private BooleanSupplier readyToLead = () -> true;
     private ChannelCredentials credentials = InsecureChannelCredentials.create();
@@ -53,6 +55,16 @@ public final class RaftNodeOptions extends NodeOptions {
     /** Enables commit notices to followers; see {@link CommitNotices}. */
     public void setNotices(CommitNotices notices) {
         this.notices = notices;
+    }
+
+    /** Puts the connections for entries on this loop. */
+    public void setLoop(LogLoop loop) {
+        this.loop = loop;
+    }
+
+    @Nullable
+    LogLoop loop() {
+        return loop;
     }
 
     /** While this is false, the node starts no election: it sends no pre-vote requests. */

@@ -35,8 +35,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftRpcClient implements RpcClient {
     private final PeerLoops loops = new PeerLoops();
-    private final PeerStreams streams =
-            new PeerStreams(loops, (endpoint, credentials) -> PeerChannels.open(endpoint, credentials, loops));
+    private final PeerStreams streams = new PeerStreams(
+            loops,
+            (endpoint, credentials, log) -> log == null
+                    ? PeerChannels.open(endpoint, credentials, loops)
+                    : PeerChannels.open(endpoint, credentials, log));
     /** The time of the next check for expired requests. Valid only while the timer is set. */
     private long nextSweepNanos;
 

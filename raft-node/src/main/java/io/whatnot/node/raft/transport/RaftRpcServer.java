@@ -14,7 +14,6 @@ import com.google.protobuf.Message;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.ServerCredentials;
-import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.whatnot.core.wire.ClusterId;
 import io.whatnot.core.wire.FrameListener;
@@ -24,6 +23,8 @@ import io.whatnot.core.wire.Outbox;
 import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.node.net.BoundedListener;
 import io.whatnot.node.net.GrowingPool;
+import io.whatnot.node.net.GrpcPort;
+import io.whatnot.node.net.LogLoop;
 import io.whatnot.node.net.PeerChannels;
 import io.whatnot.node.raft.v1.RaftGrpc;
 import io.whatnot.node.raft.v1.RaftMessages;
@@ -79,15 +80,11 @@ public final class RaftRpcServer implements RpcServer {
     private final InetSocketAddress address;
     private final ServerCredentials credentials;
     private final Executor executor;
+    private final LogLoop loop;
     /** Dedicated threads for heartbeats and votes, so that these are answered while all other threads are busy. */
     private final ExecutorService votes = new GrowingPool("whatnot-raft-votes", 1, VOTE_THREADS);
 
-    /**
-     * Held while entries are passed to JRaft, which numbers appends on arrival and needs one thread at a time. A
-     * reopened stream may run on a different event loop while the old stream is still being processed.
-     */
-    private final Object appending = new Object();
-
+    private final AppendOrder appends;
     private final Map<String, RpcProcessor<?>> processors = new ConcurrentHashMap<>();
     private final List<ConnectionClosedEventListener> closedListeners = new CopyOnWriteArrayList<>();
     /** The latest stream of each node and lane. */
@@ -96,6 +93,7 @@ public final class RaftRpcServer implements RpcServer {
     private final AtomicLong strangerNanos = new AtomicLong(System.nanoTime() - STRANGER_NANOS);
 
     private volatile Predicate<AppendEntriesRequest> isQuick = heartbeat -> false;
+    private volatile Predicate<AppendEntriesRequest> mayWait = entries -> false;
     private volatile LongSupplier clusterId = () -> 0;
     private volatile ObjLongConsumer<String> leaderStreamClosed = (leader, term) -> {};
 
@@ -104,15 +102,27 @@ public final class RaftRpcServer implements RpcServer {
 
     /** A server in plain text. */
     public RaftRpcServer(String cluster, InetSocketAddress address, Executor executor) {
-        this(cluster, address, InsecureServerCredentials.create(), executor);
+        this(cluster, address, InsecureServerCredentials.create(), executor, false);
     }
 
     /** Creates a server with the given credentials. It does not listen yet. */
-    public RaftRpcServer(String cluster, InetSocketAddress address, ServerCredentials credentials, Executor executor) {
+    public RaftRpcServer(
+            String cluster,
+            InetSocketAddress address,
+            ServerCredentials credentials,
+            Executor executor,
+            boolean logOnDisk) {
+        this.loop = new LogLoop(logOnDisk);
         this.cluster = cluster;
         this.credentials = credentials;
         this.address = address;
         this.executor = executor;
+        this.appends = new AppendOrder(executor);
+    }
+
+    /** The loop on which entries arrive. It ends with this server. */
+    public LogLoop loop() {
+        return loop;
     }
 
     /**
@@ -123,6 +133,11 @@ public final class RaftRpcServer implements RpcServer {
      */
     public void handleOnEventLoop(Predicate<AppendEntriesRequest> isQuick) {
         this.isQuick = isQuick;
+    }
+
+    /** Handles the entries that pass the test on a thread that may block. The test must not block. */
+    public void handleAside(Predicate<AppendEntriesRequest> mayWait) {
+        this.mayWait = mayWait;
     }
 
     /** Refuses the streams of nodes with another cluster id. A node that knows no id refuses none, and is never refused. */
@@ -146,11 +161,9 @@ public final class RaftRpcServer implements RpcServer {
      *
      * @throws IOException if it can't, usually because the port is taken */
     public void listen() throws IOException {
-        BoundedListener bounded = BoundedListener.forNodes(CONNECTIONS_MAX);
+        BoundedListener bounded = BoundedListener.forNodes(CONNECTIONS_MAX, loop);
         listener = bounded;
-        server = bounded.listen(NettyServerBuilder.forAddress(address, credentials))
-                .directExecutor()
-                .maxInboundMessageSize(PeerChannels.FRAME_BYTES_MAX)
+        server = GrpcPort.server(bounded, address, credentials, PeerChannels.FRAME_BYTES_MAX)
                 .flowControlWindow(4 << 20)
                 .addService(new RaftGrpc.RaftImplBase() {
                     @Override
@@ -189,6 +202,7 @@ public final class RaftRpcServer implements RpcServer {
             bounded.close();
         }
         votes.shutdownNow();
+        loop.close();
     }
 
     @Override
@@ -403,11 +417,9 @@ public final class RaftRpcServer implements RpcServer {
                 }
                 return;
             }
-            if (request instanceof AppendEntriesRequest) {
-                // JRaft puts the entries into a queue for the thread that writes its log, and does not wait for that.
-                synchronized (appending) {
-                    processor.handleRequest(context, (T) request);
-                }
+            if (request instanceof AppendEntriesRequest entries) {
+                // JRaft puts the entries into the queue of its log, and does not wait for that.
+                appends.run(() -> processor.handleRequest(context, (T) request), mayWait.test(entries));
                 return;
             }
             Executor chosen = processor.executor();

@@ -21,9 +21,11 @@ import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.testing.FreePorts;
 import io.whatnot.node.members.fixed.folder.MetadataFile;
 import io.whatnot.node.members.fixed.folder.RaftLogOptions;
+import io.whatnot.node.net.LogLoop;
 import io.whatnot.node.net.NodeTransport;
 import io.whatnot.node.raft.base.RaftMember;
 import io.whatnot.node.raft.jraft.JRaftOptions;
+import io.whatnot.node.raft.jraft.JRaftQueues;
 import io.whatnot.node.raft.log.SizedLogStorage;
 import io.whatnot.node.raft.log.Voters;
 import io.whatnot.node.raft.transport.PeerIds;
@@ -64,6 +66,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** One node's log: its folder, its address, and that it leads itself. */
 @Timeout(60)
 final class RaftLogTest {
+    /** So many bytes are applied beside the log's loop. */
+    private static final int BACKLOG_BYTES = JRaftQueues.QUICK_BYTES_MAX + 1;
+
     @TempDir
     @SuppressWarnings("NullAway.Init")
     private Path folder;
@@ -82,12 +87,14 @@ final class RaftLogTest {
     private static final class Told implements ReplicatedLog.Listener {
         final List<String> applied = new CopyOnWriteArrayList<>();
         volatile CompletableFuture<Boolean> mayApply = CompletableFuture.completedFuture(true);
+        volatile boolean isOnLoop;
         String name = "";
         volatile long term;
         volatile ReplicatedLog.@Nullable Reforming reforming;
 
         @Override
         public void applied(long index, ByteString entry, ReplicatedLog.@Nullable Context context) {
+            isOnLoop = LogLoop.current() != null;
             mayApply.join();
             applied.add(entry.toStringUtf8());
         }
@@ -308,10 +315,10 @@ final class RaftLogTest {
         log.append(told.term, new byte[1], () -> {});
         await().until(() -> told.applied.size() == 1);
         told.applied.clear();
-        told.mayApply = new CompletableFuture<>();
         try {
+            holdBack(List.of(told), log);
             // Entries that are committed one by one take one place each in the queue of the apply thread.
-            for (int i = 0; i < JRaftOptions.QUEUE_SIZE; i++) {
+            for (int i = 1; i < JRaftOptions.QUEUE_SIZE; i++) {
                 long last = log.entries().getLastLogIndex();
                 log.append(told.term, new byte[100], () -> {});
                 while (log.entries().getLastLogIndex() == last
@@ -393,8 +400,12 @@ final class RaftLogTest {
 
     /** Appends an entry, which these followers begin to apply but don't finish. */
     private static void holdBack(List<Told> followers, RaftLog leading) {
+        holdBack(followers, leading, BACKLOG_BYTES);
+    }
+
+    private static void holdBack(List<Told> followers, RaftLog leading, int entryBytes) {
         followers.forEach(told -> told.mayApply = new CompletableFuture<>());
-        leading.append(leading.term(), new byte[1], () -> {});
+        leading.append(leading.term(), new byte[entryBytes], () -> {});
         await().atMost(Duration.ofSeconds(20))
                 .until(() -> followers.stream().allMatch(told -> told.mayApply.getNumberOfDependents() > 0));
     }
@@ -493,6 +504,50 @@ final class RaftLogTest {
         } finally {
             followers.forEach(told -> told.mayApply.complete(true));
         }
+    }
+
+    @Test
+    void aCommandThatHoldsUpTheLoopsOfAllNodesCostsNoLeadership() throws Exception {
+        Map<Told, RaftLog> nodes = startThree();
+        Told leader = awaitLeader(nodes);
+        RaftLog leading = Objects.requireNonNull(nodes.get(leader));
+        long term = leader.term;
+        List<Told> all = List.copyOf(nodes.keySet());
+        await().until(() -> {
+            int before = leader.applied.size();
+            leading.append(term, new byte[1], () -> {});
+            await().until(() -> all.stream().allMatch(told -> told.applied.size() > before));
+            return all.stream().allMatch(told -> told.isOnLoop);
+        });
+        try {
+            // The followers learn of the commit from a heartbeat.
+            holdBack(all, leading, 1);
+
+            assertThat(all).anyMatch(told -> told.isOnLoop);
+            await().during(Duration.ofSeconds(4))
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> leading.role().equals("leader")
+                            && nodes.values().stream().allMatch(log -> log.term() == term));
+        } finally {
+            all.forEach(told -> told.mayApply.complete(true));
+        }
+    }
+
+    @Test
+    void aSmallEntryIsAppliedOnTheLoopAndALargeOneBesideIt() throws IOException {
+        RaftLog log = open("shop", "n1");
+        Told told = start(log);
+        awaitLeading(told);
+
+        log.append(told.term, new byte[BACKLOG_BYTES], () -> {});
+        await().until(() -> told.applied.size() == 1);
+        assertThat(told.isOnLoop).isFalse();
+
+        // An entry may also be applied beside the loop while the metadata is written.
+        await().until(() -> {
+            log.append(told.term, new byte[1], () -> {});
+            return told.isOnLoop;
+        });
     }
 
     @Test

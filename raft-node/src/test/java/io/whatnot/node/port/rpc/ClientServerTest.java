@@ -32,6 +32,7 @@ import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.node.access.Gatekeeper;
 import io.whatnot.node.access.NodeHosts;
+import io.whatnot.node.net.LogLoop;
 import io.whatnot.node.net.PeerChannels;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -67,6 +68,7 @@ final class ClientServerTest {
 
     private final ExecutorService threads = Executors.newFixedThreadPool(2);
     private final ExecutorService watches = Executors.newSingleThreadExecutor();
+    private final LogLoop loop = new LogLoop(false);
     private final SystemScheduler scheduler = new SystemScheduler("test-ticker");
     private final List<ManagedChannel> channels = new ArrayList<>();
 
@@ -88,6 +90,7 @@ final class ClientServerTest {
         server = new ClientServer(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 InsecureServerCredentials.create(),
+                loop,
                 new ClientServer.Limits(CONNECTIONS_MAX, IDLE_MILLIS),
                 engine,
                 "test",
@@ -104,6 +107,7 @@ final class ClientServerTest {
         engine.close();
         server.close();
         scheduler.close();
+        loop.close();
         threads.shutdownNow();
         watches.shutdownNow();
     }

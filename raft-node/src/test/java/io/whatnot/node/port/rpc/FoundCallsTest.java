@@ -19,6 +19,7 @@ import io.whatnot.core.wire.Origin;
 import io.whatnot.core.wire.Peer;
 import io.whatnot.node.access.Gatekeeper;
 import io.whatnot.node.access.NodeHosts;
+import io.whatnot.node.net.LogLoop;
 import io.whatnot.node.net.PeerChannels;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 
 /** An operator's word reaches an instance without a leader, and nobody else's does. */
 final class FoundCallsTest {
+    private final LogLoop loop = new LogLoop(false);
     private final SystemScheduler scheduler = new SystemScheduler("test-ticker");
     private final AtomicInteger asked = new AtomicInteger();
     /** Never started, so it has no leader. */
@@ -48,6 +50,7 @@ final class FoundCallsTest {
     void stop() {
         engine.close();
         scheduler.close();
+        loop.close();
     }
 
     private V1.StatusReply status() {
@@ -68,6 +71,7 @@ final class FoundCallsTest {
         return new ClientServer(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 InsecureServerCredentials.create(),
+                loop,
                 ClientServer.Limits.of(10),
                 engine,
                 "test",

@@ -33,7 +33,7 @@ final class PeerStreamsTest {
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final List<RaftRpcServer> servers = new ArrayList<>();
     private final PeerStreams streams = new PeerStreams(
-            scheduler, (endpoint, credentials) -> channels.computeIfAbsent(endpoint, PeerChannels::open));
+            scheduler, (endpoint, credentials, loop) -> channels.computeIfAbsent(endpoint, PeerChannels::open));
 
     @AfterEach
     void close() {

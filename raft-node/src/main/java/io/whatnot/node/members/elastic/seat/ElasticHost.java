@@ -54,7 +54,7 @@ public final class ElasticHost implements Host {
         this.nodes = nodes;
         Memory heap = new Memory(Runtime.getRuntime().maxMemory(), options.logBytesMax(), 0);
         this.room = new RoomGauge(folder, heap.stateBytesMax());
-        this.port = new RaftPort(cluster + SUFFIX, listen, transport);
+        this.port = new RaftPort(cluster + SUFFIX, listen, transport, false);
         this.client = port.newClient(endpoint + " (instance)");
         this.calls = new PortCalls(client);
         port.server().registerProcessor(calls);

@@ -2,6 +2,7 @@ package io.whatnot.node.members.elastic.seat;
 
 import com.alipay.sofa.jraft.Node;
 import io.whatnot.core.engine.base.RecordKeeper;
+import io.whatnot.node.net.LogLoop;
 import io.whatnot.node.raft.NodeLog;
 import io.whatnot.node.raft.Replica;
 import io.whatnot.node.raft.base.RaftMember;
@@ -28,6 +29,7 @@ final class ElasticLog implements NodeLog {
     private final Seat.Owner owner;
     private final MemoryStore store;
     private final Executor mayBlock;
+    private final LogLoop loop;
     private final AtomicLong ttlMillis = new AtomicLong();
     private volatile @Nullable Listener listener;
     private volatile long clusterId;
@@ -41,11 +43,12 @@ final class ElasticLog implements NodeLog {
 
     private @Nullable MemberId pointedLeader;
 
-    ElasticLog(MemberId id, Seat.Owner owner, Path folder, Executor mayBlock) {
+    ElasticLog(MemberId id, Seat.Owner owner, Path folder, Executor mayBlock, LogLoop loop) {
         this.id = id;
         this.owner = owner;
         this.store = new MemoryStore(folder, this::configurationChanged);
         this.mayBlock = mayBlock;
+        this.loop = loop;
     }
 
     // ---- used by the seat
@@ -266,6 +269,11 @@ final class ElasticLog implements NodeLog {
     @Override
     public String name() {
         return id.toString();
+    }
+
+    @Override
+    public LogLoop loop() {
+        return loop;
     }
 
     @Override

@@ -50,7 +50,7 @@ final class RaftSeat implements Seat {
         this.owner = owner;
         this.options = options;
         this.port = port;
-        this.log = new ElasticLog(id, owner, folder, port.threads());
+        this.log = new ElasticLog(id, owner, folder, port.threads(), port.loop());
         this.store = log.store();
         this.closeNode = nodes.start(log, owner);
     }

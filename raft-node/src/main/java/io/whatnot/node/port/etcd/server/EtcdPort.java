@@ -13,6 +13,7 @@ import io.whatnot.node.access.NodeHosts;
 import io.whatnot.node.config.NodeConfig;
 import io.whatnot.node.net.BoundedListener;
 import io.whatnot.node.net.GrowingPool;
+import io.whatnot.node.net.LogLoop;
 import io.whatnot.node.net.NodeTransport;
 import io.whatnot.node.port.etcd.EtcdMethods;
 import io.whatnot.node.port.etcd.call.EtcdMethod;
@@ -43,7 +44,12 @@ public final class EtcdPort implements AutoCloseable {
      * @param version the version of Whatnot
      */
     public record Node(
-            Engine engine, EtcdMethods.Node methods, NodeTransport transport, NodeHosts hosts, String version) {}
+            Engine engine,
+            EtcdMethods.Node methods,
+            NodeTransport transport,
+            LogLoop log,
+            NodeHosts hosts,
+            String version) {}
 
     private final ExecutorService encoders = new GrowingPool("whatnot-etcd-encoders", 1, 2);
     private final Engine engine;
@@ -77,7 +83,7 @@ public final class EtcdPort implements AutoCloseable {
             this.server = new EtcdServer(
                     Endpoints.address(settings.listen()),
                     tls,
-                    BoundedListener.forEtcd(config.connectionsMax(), engine::connectionRefused),
+                    BoundedListener.forEtcd(config.connectionsMax(), engine::connectionRefused, node.log),
                     connections,
                     methods,
                     new JsonRoutes(methods, pages(node)));

@@ -50,13 +50,12 @@ final class EtcdServer implements AutoCloseable {
         this.connections = connections;
         this.listener = listener;
         GrpcMethods grpc = new GrpcMethods(methods);
-        ChannelFuture bound = listener.explainingHandshakes()
-                .bootstrap()
+        ChannelFuture bound = listener.bootstrap(tls)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        channel.pipeline().addLast(new Front(tls, connections, grpc, routes));
+                        channel.pipeline().addLast(new Front(connections, grpc, routes));
                     }
                 })
                 .bind(address)

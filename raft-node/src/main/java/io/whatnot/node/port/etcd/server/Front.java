@@ -3,7 +3,6 @@ package io.whatnot.node.port.etcd.server;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.whatnot.node.port.etcd.connection.Connection;
 import io.whatnot.node.port.etcd.connection.Connections;
@@ -13,9 +12,6 @@ import io.whatnot.node.port.etcd.json.JsonExchanges;
 import io.whatnot.node.port.etcd.json.JsonRoutes;
 import io.whatnot.node.port.etcd.json.JsonStream;
 import java.util.List;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,27 +22,14 @@ final class Front extends ByteToMessageDecoder {
     /** Each HTTP/2 connection begins so (RFC 9113, section 3.4). No method of HTTP/1.1 does. */
     private static final int HTTP2_PREFACE = 'P' << 24 | 'R' << 16 | 'I' << 8 | ' ';
 
-    private static final long SILENT_SECONDS_MAX = 10;
-
-    private final @Nullable SslContext tls;
     private final Connections connections;
     private final GrpcMethods methods;
     private final JsonRoutes routes;
-    private @Nullable Future<?> deadline;
 
-    Front(@Nullable SslContext tls, Connections connections, GrpcMethods methods, JsonRoutes routes) {
-        this.tls = tls;
+    Front(Connections connections, GrpcMethods methods, JsonRoutes routes) {
         this.connections = connections;
         this.methods = methods;
         this.routes = routes;
-    }
-
-    @Override
-    public void handlerAdded(ChannelHandlerContext context) {
-        if (tls != null) {
-            context.pipeline().addBefore(context.name(), null, tls.newHandler(context.alloc()));
-        }
-        deadline = context.executor().schedule(() -> context.close(), SILENT_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
     @Override
@@ -63,13 +46,6 @@ final class Front extends ByteToMessageDecoder {
             JsonExchanges.serve(context.channel(), connection, routes);
         }
         context.pipeline().remove(this); // this passes the bytes on
-    }
-
-    @Override
-    protected void handlerRemoved0(ChannelHandlerContext context) {
-        if (deadline != null) {
-            deadline.cancel(false);
-        }
     }
 
     @Override

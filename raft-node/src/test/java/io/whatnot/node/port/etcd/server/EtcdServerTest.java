@@ -25,6 +25,7 @@ import io.grpc.stub.MetadataUtils;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.whatnot.node.net.BoundedListener;
+import io.whatnot.node.net.LogLoop;
 import io.whatnot.node.port.etcd.call.EtcdCall;
 import io.whatnot.node.port.etcd.call.EtcdError;
 import io.whatnot.node.port.etcd.call.EtcdMethod;
@@ -74,6 +75,7 @@ final class EtcdServerTest {
 
     private final CountDownLatch hugeRepliesGone = new CountDownLatch(2);
     private final TestEngine engine = new TestEngine();
+    private final LogLoop loop = new LogLoop(false);
     private final ExecutorService others = Executors.newSingleThreadExecutor();
     private final Connections connections = engine.connections(new Connections.Limits(16 * MIB, 16 * MIB), others);
 
@@ -104,7 +106,7 @@ final class EtcdServerTest {
         server = new EtcdServer(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 null,
-                BoundedListener.forEtcd(10, () -> {}),
+                BoundedListener.forEtcd(10, () -> {}, loop),
                 connections,
                 methods,
                 new JsonRoutes(methods, new JsonRoutes.Pages("3.6.0", "1.2", health, metrics)));
@@ -125,6 +127,7 @@ final class EtcdServerTest {
                             .containsEntry("etcd_buffered_bytes", 0L));
         } finally {
             server.close();
+            loop.close();
             others.shutdown();
             engine.close();
         }

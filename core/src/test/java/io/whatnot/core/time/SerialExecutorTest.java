@@ -1,4 +1,4 @@
-package io.whatnot.core.engine.base;
+package io.whatnot.core.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

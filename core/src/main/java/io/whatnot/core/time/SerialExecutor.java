@@ -1,4 +1,4 @@
-package io.whatnot.core.engine.base;
+package io.whatnot.core.time;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

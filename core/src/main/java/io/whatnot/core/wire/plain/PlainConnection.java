@@ -1,0 +1,152 @@
+package io.whatnot.core.wire.plain;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sits between TLS and gRPC. It takes the plain frames out of a connection's bytes, and passes all others on unchanged.
+ *
+ * <p>It keeps a frame in memory only for an open stream, within that stream's limit, and only as far as the bytes have
+ * arrived. So a length costs nothing, and a caller whom gRPC has not admitted can make it keep nothing.
+ */
+public final class PlainConnection extends ByteToMessageDecoder {
+    /** The header of HTTP/2: three bytes of length, a type, flags, and four bytes that here have the stream's number. */
+    static final int HEADER_BYTES = 9;
+
+    static final int TYPE_AT = 3;
+    private static final int NUMBER_AT = 5;
+    static final int LENGTH_MAX = (1 << 24) - 1;
+
+    /** A frame with one message. */
+    static final byte MESSAGE = (byte) 0xf1;
+
+    /** A frame in which the server counts the client's messages that have come by gRPC. */
+    static final byte RECEIPT = (byte) 0xf2;
+
+    /** One end of a stream. Its methods are called on the connection's event loop. */
+    interface Receiver {
+        /** Whether it wants a frame with this header. If not, the frame is skipped. */
+        boolean accepts(PlainConnection on, byte type, int length);
+
+        /** The content is valid only during this call. */
+        void receive(byte type, ByteBuf content);
+    }
+
+    private final Map<Integer, Receiver> streams;
+    /** The streams that wait for room in the socket, in turn. */
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+
+    private @Nullable ChannelHandlerContext context;
+    /** The bytes that are left of a frame for gRPC. */
+    private int toPass;
+    /** The bytes that are left of a frame that nobody wants. */
+    private int toSkip;
+
+    private PlainConnection(Map<Integer, Receiver> streams, int prefaceBytes) {
+        this.streams = streams;
+        this.toPass = prefaceBytes;
+    }
+
+    /** Returns the handler for a connection whose client has made an {@link Offer}. It must see the first byte. */
+    public static PlainConnection ofServer() {
+        return new PlainConnection(new ConcurrentHashMap<>(), Offer.PREFACE_BYTES);
+    }
+
+    static PlainConnection ofClient(Map<Integer, Receiver> streams) {
+        return new PlainConnection(streams, 0);
+    }
+
+    Map<Integer, Receiver> streams() {
+        return streams;
+    }
+
+    ChannelHandlerContext context() {
+        return Objects.requireNonNull(context);
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext added) {
+        context = added;
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext ours, ByteBuf bytes, List<Object> nothing) {
+        if (toPass == 0 && toSkip == 0 && bytes.readableBytes() > TYPE_AT) {
+            beginFrame(bytes);
+        }
+        int skipped = Math.min(toSkip, bytes.readableBytes());
+        toSkip -= skipped;
+        bytes.skipBytes(skipped);
+        int passed = Math.min(toPass, bytes.readableBytes());
+        if (passed > 0) {
+            toPass -= passed;
+            ours.fireChannelRead(bytes.readRetainedSlice(passed));
+        }
+    }
+
+    private void beginFrame(ByteBuf bytes) {
+        int start = bytes.readerIndex();
+        int length = bytes.getUnsignedMedium(start);
+        byte type = bytes.getByte(start + TYPE_AT);
+        if (type != MESSAGE && type != RECEIPT) {
+            toPass = HEADER_BYTES + length; // at once, so that gRPC can refuse bytes that are no frame
+        } else if (bytes.readableBytes() >= HEADER_BYTES) {
+            Receiver stream = streams.get(bytes.getInt(start + NUMBER_AT));
+            if (stream == null || !stream.accepts(this, type, length)) {
+                toSkip = HEADER_BYTES + length;
+            } else if (bytes.readableBytes() >= HEADER_BYTES + length) {
+                stream.receive(type, bytes.skipBytes(HEADER_BYTES).readSlice(length));
+            }
+        }
+    }
+
+    /** Returns a buffer with the header of a frame, and with room for its content. */
+    ByteBuf frame(byte type, int number, int length) {
+        return context()
+                .alloc()
+                .ioBuffer(HEADER_BYTES + length)
+                .writeMedium(length)
+                .writeByte(type)
+                .writeByte(0)
+                .writeInt(number);
+    }
+
+    /**
+     * Whether a stream may write now. Otherwise it keeps its frames, and drops them if it ends. A peer that reads nothing
+     * could else fill the heap with the frames of one cancelled stream after the other.
+     */
+    boolean hasRoom() {
+        return context().channel().isWritable();
+    }
+
+    /** Runs a task when there is room again, after those that have waited longer. */
+    void awaitRoom(Runnable task) {
+        waiting.add(task);
+    }
+
+    void stopWaiting(Runnable task) {
+        waiting.remove(task);
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ours) {
+        ours.fireChannelWritabilityChanged();
+        if (hasRoom() && !waiting.isEmpty()) {
+            ours.executor().execute(this::resume); // this event comes from the middle of a flush
+        }
+    }
+
+    private void resume() {
+        while (hasRoom() && !waiting.isEmpty()) {
+            waiting.remove().run();
+        }
+    }
+}
