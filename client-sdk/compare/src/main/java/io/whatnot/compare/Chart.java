@@ -3,6 +3,7 @@ package io.whatnot.compare;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 
@@ -45,7 +46,7 @@ final class Chart {
 
     private void add(String title, Row plain, Row... cached) {
         List<Dot> dots = new ArrayList<>();
-        for (Contender contender : Contender.values()) {
+        for (Contender contender : EnumSet.complementOf(EnumSet.of(Contender.FLOOR, Contender.RELEASE))) {
             String label =
                     contender.title + (contender == Contender.REDIS || contender == Contender.REDISSON ? "*" : "");
             results.figure(new Cell(plain, contender))

@@ -3,6 +3,7 @@ package io.whatnot.compare;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.whatnot.client.NamespaceManager;
 import io.whatnot.compare.clients.Clients;
 import io.whatnot.compare.clients.Connections;
 import io.whatnot.compare.clients.EtcdClients;
@@ -14,6 +15,7 @@ import io.whatnot.compare.clients.ZooKeeperClients;
 import io.whatnot.compare.load.CacheLoads;
 import io.whatnot.compare.load.CacheableLoad;
 import io.whatnot.compare.load.ElementLoads;
+import io.whatnot.compare.load.FloorLoad;
 import io.whatnot.compare.load.Load;
 import io.whatnot.compare.load.LockLoads;
 import io.whatnot.spring.CoherentCacheManager;
@@ -26,6 +28,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.springframework.cache.CacheManager;
 
 /** The JVM with the clients of one system. It reads {@link Request}s as lines, and answers each with a number or with the failure. */
@@ -44,6 +47,7 @@ public final class ClientMain {
     private final Map<Row, Load> loads = new EnumMap<>(Row.class);
     private Connections connections = new Connections();
     private int folders;
+    private @Nullable NamespaceManager instance;
 
     private ClientMain(Contender contender, List<String> addresses) {
         this.contender = contender;
@@ -89,9 +93,14 @@ public final class ClientMain {
 
     private Load prepare(Row row, String folder) throws Exception {
         int workers = row.workers;
+        if (contender == Contender.FLOOR) {
+            return new FloorLoad(addresses.get(0), workers, connections);
+        }
         return switch (row) {
-            case LOCKS_1, LOCKS_16, LOCKS_64, LOCKS_256, WARM_UP ->
+            case LOCKS_1, LOCKS_16, LOCKS_64, LOCKS_256, FIRST_LOCKS, WARM_UP ->
                 LockLoads.separate(connect(Math.min(workers, Clients.NODES), folder)::mutex, folder, workers);
+            case ELASTIC_1, ELASTIC_64 ->
+                LockLoads.separate(WhatnotClients.sharing(instance(), connections)::mutex, folder, workers);
             case CACHED_1 -> LockLoads.separate(whatnot(1)::cachedMutex, folder, workers);
             case OWN_PATHS -> LockLoads.ownPaths(connect(LockLoads.OWN_PATHS_CLIENTS, folder)::mutex, folder, workers);
             case OWN_PATHS_CACHED ->
@@ -100,7 +109,8 @@ public final class ClientMain {
             case TURNS_CACHED -> LockLoads.turns(whatnot(2)::cachedMutex, folder);
             case HAND_OVERS, NEW_HAND_OVERS ->
                 LockLoads.handOvers(connect(Clients.NODES, folder)::contendedMutex, folder, workers);
-            case PUTS_1, PUTS_64, PUTS_256 -> ElementLoads.puts(connect(Clients.NODES, folder), folder, workers);
+            case PUTS_1, PUTS_64, PUTS_256 ->
+                ElementLoads.puts(connect(Math.min(workers, Clients.NODES), folder), folder, workers);
             case READS -> ElementLoads.reads(connect(Clients.NODES, folder), folder, workers);
             case EVENT -> ElementLoads.eventLatency(connect(Clients.NODES, folder), folder);
             case DELIVERIES -> ElementLoads.deliveries(connect(Clients.NODES, folder), folder, workers, 1_000);
@@ -118,7 +128,7 @@ public final class ClientMain {
 
     private CacheManager springCaches() {
         return switch (contender) {
-            case WHATNOT -> new CoherentCacheManager(whatnot(1).namespace(0));
+            case WHATNOT, RELEASE -> new CoherentCacheManager(whatnot(1).namespace(0));
             case REDIS -> RedisClients.springCaches(addresses, connections);
             case REDISSON -> CacheableLoad.over(new RedissonClients(addresses, 1, connections).localCache());
             case CAFFEINE ->
@@ -130,16 +140,24 @@ public final class ClientMain {
 
     private Clients connect(int count, String folder) throws Exception {
         Clients clients = switch (contender) {
-            case WHATNOT -> whatnot(count);
+            case WHATNOT, RELEASE -> whatnot(count);
             case ETCD -> new EtcdClients(addresses, count, connections);
             case ZOOKEEPER -> new ZooKeeperClients(addresses, count, connections);
             case HAZELCAST -> new HazelcastClients(addresses, count, connections);
             case REDIS -> new RedisClients(addresses, count, connections);
             case REDISSON -> new RedissonClients(addresses, count, connections);
-            case CAFFEINE -> throw new IllegalStateException("Caffeine has no servers.");
+            case CAFFEINE, ELASTIC, FLOOR -> throw new IllegalStateException(contender.title + " has no such clients.");
         };
         clients.createFolder(folder);
         return clients;
+    }
+
+    /** This process as the third elastic instance. It joins last, so it does not lead, and it stays to the end. */
+    private NamespaceManager instance() throws IOException {
+        if (instance == null) {
+            instance = ElasticInstance.join(addresses.get(0), addresses.get(1), Clients.NODES);
+        }
+        return instance;
     }
 
     private WhatnotClients whatnot(int count) {

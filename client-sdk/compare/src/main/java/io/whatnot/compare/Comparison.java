@@ -14,6 +14,7 @@ final class Comparison {
     private static final Duration BEFORE_NEW_RATE = Duration.ofSeconds(18);
 
     private static final Duration NEW_RATE = Duration.ofSeconds(4);
+    private static final Duration FIRST_SECONDS = Duration.ofSeconds(20);
     private static final int WARM_UP_STEPS = 20;
 
     /** The time for a cell of weight 1, if the run has enough. */
@@ -39,10 +40,10 @@ final class Comparison {
     void run() throws IOException, InterruptedException {
         List<Trial> trials = new ArrayList<>(options.trials());
         if (trials.remove(Trial.NEW_CLUSTER)) {
-            for (Cell cell : options.cells(Trial.NEW_CLUSTER)) {
-                measureNewCluster(cell);
-            }
-            report.add(Trial.NEW_CLUSTER.rows);
+            measureNewClusters(Trial.NEW_CLUSTER, BEFORE_NEW_RATE, NEW_RATE);
+        }
+        if (trials.remove(Trial.FIRST_LOCKS)) {
+            measureNewClusters(Trial.FIRST_LOCKS, Duration.ZERO, FIRST_SECONDS);
         }
         for (Contender contender : options.contenders()) {
             List<Cell> cells = cells(trials).stream()
@@ -70,14 +71,24 @@ final class Comparison {
         report.finish(elapsed(), rounds.coresOfIdleSystems());
     }
 
-    private void measureNewCluster(Cell cell) throws InterruptedException {
+    private void measureNewClusters(Trial trial, Duration before, Duration counted)
+            throws IOException, InterruptedException {
+        for (Cell cell : options.cells(trial)) {
+            measureNewCluster(cell, before, counted);
+        }
+        report.add(trial.rows);
+    }
+
+    private void measureNewCluster(Cell cell, Duration before, Duration counted) throws InterruptedException {
         progress("A new cluster of " + cell.contender().title + ", alone");
         try {
             RunningSystem system = RunningSystem.start(site, cell.contender());
             try {
                 system.ask(Request.PREPARE, cell.row(), Duration.ZERO);
-                system.ask(Request.WARM_UP, cell.row(), options.time(BEFORE_NEW_RATE));
-                results.put(cell, List.of(system.ask(Request.TURN, cell.row(), options.time(NEW_RATE))));
+                if (!before.isZero()) {
+                    system.ask(Request.WARM_UP, cell.row(), options.time(before));
+                }
+                results.put(cell, List.of(system.ask(Request.TURN, cell.row(), options.time(counted))));
             } finally {
                 system.stop();
             }

@@ -5,11 +5,17 @@ import java.util.Locale;
 /** A system in the comparison, and a column of its table. */
 enum Contender {
     WHATNOT("Whatnot"),
+    /** Three elastic instances with Java's default flags. They have rows of their own, in Whatnot's column. */
+    ELASTIC("Whatnot, elastic"),
+    /** The nodes and the SDK of the latest release. Only {@code --systems} chooses it. */
+    RELEASE("the last release"),
     ETCD("etcd"),
     ZOOKEEPER("ZooKeeper"),
     HAZELCAST("Hazelcast CP"),
     REDIS("Redis"),
     REDISSON("Redisson"),
+    /** Four processes that only pass bytes; see {@link FloorNode}. */
+    FLOOR("the floor"),
     /** A cache in one process, without servers. */
     CAFFEINE("Caffeine");
 
@@ -24,8 +30,16 @@ enum Contender {
         return name().toLowerCase(Locale.ROOT);
     }
 
+    boolean isWhatnot() {
+        return this == WHATNOT || this == RELEASE;
+    }
+
+    Contender column() {
+        return this == ELASTIC ? WHATNOT : this;
+    }
+
     /** Hazelcast's open-source edition keeps its log only in memory. */
     boolean hasLogOnDisk() {
-        return this != HAZELCAST && this != CAFFEINE;
+        return this != HAZELCAST && this != CAFFEINE && this != ELASTIC && this != FLOOR;
     }
 }

@@ -21,7 +21,9 @@ record Options(boolean quick, boolean disk, List<Trial> trials, List<Contender> 
         List<Contender> possible = Arrays.stream(Contender.values())
                 .filter(contender -> !disk || contender.hasLogOnDisk())
                 .toList();
-        List<Contender> contenders = possible;
+        List<Contender> contenders = possible.stream()
+                .filter(contender -> contender != Contender.RELEASE)
+                .toList();
         Deque<String> rest = new ArrayDeque<>(words);
         while (!rest.isEmpty()) {
             String word = rest.remove();
@@ -77,6 +79,6 @@ record Options(boolean quick, boolean disk, List<Trial> trials, List<Contender> 
 
     /** The rows share what the starts and the warm-up have left of this time. */
     Duration total() {
-        return time(Duration.ofSeconds(disk ? 330 : 920));
+        return time(Duration.ofSeconds(disk ? 330 : 1_100));
     }
 }

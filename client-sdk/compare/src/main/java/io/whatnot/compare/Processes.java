@@ -1,10 +1,14 @@
 package io.whatnot.compare;
 
+import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Starts the processes of the comparison. They end with this JVM, also if a signal ends it. */
 final class Processes {
@@ -17,7 +21,6 @@ final class Processes {
     /** The same options for all clients, and for the peers' servers. */
     static ProcessBuilder java(String heap, String mainClass, List<String> arguments) {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of(System.getProperty("compare.flags", "-server").split(" ")));
         command.add("-Xmx" + heap);
         // On two cores Java has no common pool, and starts a thread for each callback. That makes Hazelcast many times
@@ -34,6 +37,34 @@ final class Processes {
                 "jdk.management/com.sun.management.internal")) {
             command.add("--add-opens=" + name + "=ALL-UNNAMED");
         }
+        return java(command, mainClass, arguments);
+    }
+
+    /** The built checkout of the latest release. */
+    static Path release() {
+        return Path.of(Objects.requireNonNull(System.getProperty("compare.release"), "use scripts/compare"));
+    }
+
+    /** Makes a JVM take Whatnot's classes from the latest release. */
+    static ProcessBuilder withRelease(ProcessBuilder java) {
+        List<String> command = java.command();
+        int classPath = command.indexOf("-cp") + 1;
+        String first = Stream.of("core", "client-sdk", "client-sdk/cache", "client-sdk/spring")
+                .map(module -> release().resolve(module + "/target/classes") + File.pathSeparator)
+                .collect(Collectors.joining());
+        command.set(classPath, first + command.get(classPath));
+        return java;
+    }
+
+    /** A JVM with Java's default flags, as most applications have. */
+    static ProcessBuilder defaultJava(String mainClass, List<String> arguments) {
+        return java(List.of(), mainClass, arguments);
+    }
+
+    private static ProcessBuilder java(List<String> flags, String mainClass, List<String> arguments) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(flags);
         command.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
         command.addAll(arguments);

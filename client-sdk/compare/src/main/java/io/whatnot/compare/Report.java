@@ -19,7 +19,10 @@ final class Report {
     Report(Options options, Results results, Path folder) {
         this.options = options;
         this.results = results;
-        table = new Table(options.contenders(), results, options.warmUp().toSeconds());
+        table = new Table(
+                options.contenders().stream().map(Contender::column).distinct().toList(),
+                results,
+                options.warmUp().toSeconds());
         String name = (options.disk() ? "disk" : "memory") + (options.quick() ? "-quick" : "");
         tableFile = folder.resolve(name + ".md");
         chartFile = folder.resolve(name + ".svg");

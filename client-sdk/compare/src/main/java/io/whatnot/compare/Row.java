@@ -1,7 +1,9 @@
 package io.whatnot.compare;
 
 import static io.whatnot.compare.Contender.CAFFEINE;
+import static io.whatnot.compare.Contender.ELASTIC;
 import static io.whatnot.compare.Contender.ETCD;
+import static io.whatnot.compare.Contender.FLOOR;
 import static io.whatnot.compare.Contender.HAZELCAST;
 import static io.whatnot.compare.Contender.REDIS;
 import static io.whatnot.compare.Contender.REDISSON;
@@ -10,13 +12,16 @@ import static io.whatnot.compare.Contender.ZOOKEEPER;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The rows of the table, in its order, with the systems that have such a thing. {@link ClientMain} has the load of each. */
 enum Row {
-    LOCKS_1("lock and release, per second", 1),
-    LOCKS_16("lock and release, per second", 16),
-    LOCKS_64("lock and release, per second", 64),
-    LOCKS_256("lock and release, per second", 256),
+    LOCKS_1("lock and release, per second", 1, WHATNOT, ETCD, ZOOKEEPER, HAZELCAST, REDIS, REDISSON, FLOOR),
+    LOCKS_16("lock and release, per second", 16, WHATNOT, ETCD, ZOOKEEPER, HAZELCAST, REDIS, REDISSON, FLOOR),
+    LOCKS_64("lock and release, per second", 64, WHATNOT, ETCD, ZOOKEEPER, HAZELCAST, REDIS, REDISSON, FLOOR),
+    LOCKS_256("lock and release, per second", 256, WHATNOT, ETCD, ZOOKEEPER, HAZELCAST, REDIS, REDISSON, FLOOR),
+    ELASTIC_1("the same in an elastic instance, with Java's default flags", 1, ELASTIC),
+    ELASTIC_64("the same in an elastic instance, with Java's default flags", 64, ELASTIC),
     CACHED_1("cached lock and release, per second", 1, WHATNOT),
     OWN_PATHS("locks per second on 10,000 paths, 95 % on the own paths of 4 clients", 64),
     OWN_PATHS_CACHED("the same, cached", 64, WHATNOT),
@@ -24,6 +29,7 @@ enum Row {
     TURNS_CACHED("the same, cached", 1, WHATNOT),
     HAND_OVERS("hand-overs of one lock per second", 64),
     NEW_HAND_OVERS("hand-overs per second, 20 s after the start", 64),
+    FIRST_LOCKS("lock and release, per second, in the first 20 s of a new cluster", 1, WHATNOT, ETCD, ZOOKEEPER),
     WARM_UP("seconds until a new cluster has 80 % of its rate of locks (lower is better)", 64),
     PUTS_1("new elements of 128 bytes per second", 1, WHATNOT, ETCD, ZOOKEEPER, REDIS),
     PUTS_64("new elements of 128 bytes per second", 64, WHATNOT, ETCD, ZOOKEEPER, REDIS),
@@ -52,14 +58,16 @@ enum Row {
     Row(String title, int workers, Contender... contenders) {
         this.title = title;
         this.workers = workers;
-        this.contenders = List.of(contenders);
+        this.contenders = Stream.of(contenders)
+                .flatMap(each -> each == WHATNOT ? Stream.of(WHATNOT, Contender.RELEASE) : Stream.of(each))
+                .toList();
     }
 
     /** A load before the rounds, for rows with code that no earlier row has run. Without it they measure Java's compiler. */
     Duration warmUp() {
         return Duration.ofSeconds(
                 switch (this) {
-                    case OWN_PATHS_CACHED -> 40;
+                    case OWN_PATHS_CACHED, ELASTIC_64 -> 40;
                     case UPDATE -> 15;
                     case HAND_OVERS, CACHEABLE -> 6;
                     default -> 0;

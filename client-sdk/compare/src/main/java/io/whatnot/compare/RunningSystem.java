@@ -39,9 +39,14 @@ final class RunningSystem {
         try {
             List<String> arguments = new ArrayList<>(List.of(contender.name()));
             arguments.addAll(servers.start());
-            ProcessBuilder client = Processes.java("2g", ClientMain.class.getName(), arguments)
-                    .redirectError(Redirect.appendTo(
-                            site.logs().resolve(contender.id() + "-client.log").toFile()));
+            ProcessBuilder client = contender == Contender.ELASTIC
+                    ? Processes.defaultJava(ClientMain.class.getName(), arguments)
+                    : Processes.java("2g", ClientMain.class.getName(), arguments);
+            if (contender == Contender.RELEASE) {
+                client = Processes.withRelease(client);
+            }
+            client.redirectError(Redirect.appendTo(
+                    site.logs().resolve(contender.id() + "-client.log").toFile()));
             return new RunningSystem(servers, site.processes().start(client));
         } catch (IOException | RuntimeException e) {
             servers.stop();

@@ -43,7 +43,9 @@ final class Servers {
     List<String> start() throws IOException, InterruptedException {
         Path folder = Files.createTempDirectory(site.data, contender.id());
         return switch (contender) {
-            case WHATNOT -> startWhatnot();
+            case WHATNOT, RELEASE -> startWhatnot();
+            case ELASTIC -> startElastic(folder);
+            case FLOOR -> startFloor(folder);
             case ETCD -> startEtcd(folder);
             case ZOOKEEPER -> startZooKeeper(folder);
             case HAZELCAST -> startHazelcast(folder);
@@ -58,7 +60,7 @@ final class Servers {
 
     void stop() throws IOException, InterruptedException {
         running.forEach(ProcessHandle::destroyForcibly);
-        if (contender == Contender.WHATNOT) {
+        if (contender.isWhatnot()) {
             for (int node = 0; node < NODES; node++) {
                 if (Files.exists(whatnotFile(node, "log"))) {
                     Files.copy(whatnotFile(node, "log"), log(node), StandardCopyOption.REPLACE_EXISTING);
@@ -78,19 +80,20 @@ final class Servers {
                             Files.readString(whatnotFile(node, "pid")).strip()))
                     .ifPresent(running::add);
         }
-        return Files.readAllLines(site.data.resolve("whatnot/nodes")).stream()
+        return Files.readAllLines(site.data.resolve(contender.id() + "/nodes")).stream()
                 .map(line -> line.split(" ", -1)[1])
                 .toList();
     }
 
     private void cluster(String command) throws IOException, InterruptedException {
+        Path checkout = contender == Contender.RELEASE ? Processes.release() : site.root;
         ProcessBuilder script =
-                new ProcessBuilder(site.root.resolve("scripts/cluster").toString(), command);
+                new ProcessBuilder(checkout.resolve("scripts/cluster").toString(), command);
         script.environment()
-                .put("WHATNOT_CLUSTER_DIR", site.data.resolve("whatnot").toString());
+                .put("WHATNOT_CLUSTER_DIR", site.data.resolve(contender.id()).toString());
         script.environment().put("WHATNOT_RAFT_LOG", site.disk ? "rocksdb" : "memory");
         if (site.processes
-                        .start(script, site.logs.resolve("whatnot-cluster.log"))
+                        .start(script, site.logs.resolve(contender.id() + "-cluster.log"))
                         .waitFor()
                 != 0) {
             throw new IOException("\"scripts/cluster " + command + "\" has failed.");
@@ -98,7 +101,31 @@ final class Servers {
     }
 
     private Path whatnotFile(int node, String name) {
-        return site.data.resolve("whatnot/n" + (node + 1) + "/" + name);
+        return site.data.resolve(contender.id() + "/n" + (node + 1) + "/" + name);
+    }
+
+    /** Starts two instances, and returns their folder and an endpoint for the third. */
+    private List<String> startElastic(Path folder) throws IOException {
+        for (int node = 0; node < NODES - 1; node++) {
+            Path ready = folder.resolve("ready" + node);
+            List<String> arguments = List.of(ready.toString(), folder.toString(), address(freePairOfPorts()));
+            launch(node, Processes.defaultJava(ElasticInstance.class.getName(), arguments));
+            awaitStart(() -> Files.exists(ready));
+        }
+        return List.of(folder.toString(), address(freePairOfPorts()));
+    }
+
+    /** The leader starts last, and connects to the others. */
+    private List<String> startFloor(Path folder) throws IOException {
+        List<Integer> ports = freePorts(NODES);
+        for (int node = NODES - 1; node >= 0; node--) {
+            Path ready = folder.resolve("ready" + node);
+            List<String> arguments = new ArrayList<>(List.of(ready.toString()));
+            (node == 0 ? ports : List.of(ports.get(node))).forEach(port -> arguments.add(port.toString()));
+            launch(node, Processes.java("64m", FloorNode.class.getName(), arguments));
+            awaitStart(() -> Files.exists(ready));
+        }
+        return List.of(address(ports.get(0)));
     }
 
     private List<String> startEtcd(Path folder) throws IOException {
@@ -212,6 +239,16 @@ final class Servers {
 
     private static List<Integer> freePorts(int count) {
         return IntStream.range(0, count).mapToObj(i -> freePort()).toList();
+    }
+
+    /** The first of two ports in a row. */
+    private static int freePairOfPorts() {
+        while (true) {
+            int first = freePort();
+            if (freePort() == first + 1) {
+                return first;
+            }
+        }
     }
 
     private static int freePort() {

@@ -20,12 +20,21 @@ record Table(List<Contender> columns, Results results, long warmUpSeconds) {
 
     /** Nothing if the row was not measured. */
     String line(Row row) {
-        List<Cell> cells = columns.stream().map(column -> new Cell(row, column)).toList();
+        List<Cell> cells = columns.stream().map(column -> cell(row, column)).toList();
         return cells.stream().noneMatch(results::has)
                 ? ""
                 : cells.stream()
                         .map(this::text)
                         .collect(Collectors.joining(" | ", "| " + row.title + " | " + row.workers + " | ", " |\n"));
+    }
+
+    private static Cell cell(Row row, Contender column) {
+        return new Cell(
+                row,
+                row.contenders.stream()
+                        .filter(contender -> contender.column() == column)
+                        .findFirst()
+                        .orElse(column));
     }
 
     private String text(Cell cell) {
@@ -35,7 +44,7 @@ record Table(List<Contender> columns, Results results, long warmUpSeconds) {
         String figure = results.figure(cell)
                 .map(value -> Double.isFinite(value) ? number(value) : "over " + warmUpSeconds)
                 .orElse("");
-        if (cell.contender() == Contender.WHATNOT || cell.row() == Row.WARM_UP) {
+        if (cell.contender().column() == Contender.WHATNOT || cell.row() == Row.WARM_UP) {
             return figure;
         }
         return results.ratio(Cell.ours(cell.row()), cell)

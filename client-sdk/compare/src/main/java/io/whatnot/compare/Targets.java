@@ -76,9 +76,24 @@ final class Targets {
                     ours(Row.HAND_OVERS),
                     0.5,
                     0.8),
-            plain("plain locks, one worker", Row.LOCKS_1, 1.3, 2),
-            plain("plain locks, 64 workers", Row.LOCKS_64, 6, 10),
-            plain("plain locks, 256 workers", Row.LOCKS_256, 8, 16));
+            plain("plain locks, one worker", Row.LOCKS_1, 2.3, 4),
+            plain("plain locks, 64 workers", Row.LOCKS_64, 6.5, 10),
+            plain("plain locks, 256 workers", Row.LOCKS_256, 8, 16),
+            new Target(
+                    "plain locks, one worker",
+                    "the floor",
+                    ours(Row.LOCKS_1),
+                    new Cell(Row.LOCKS_1, Contender.FLOOR),
+                    0.25,
+                    0.5),
+            new Target(
+                    "one worker in the first 20 s",
+                    "the last release",
+                    ours(Row.FIRST_LOCKS),
+                    new Cell(Row.FIRST_LOCKS, Contender.RELEASE),
+                    2,
+                    4),
+            plain("the time of an event", Row.EVENT, 0.8, 0.5));
 
     private Targets() {}
 

@@ -9,10 +9,11 @@ import java.util.Locale;
  */
 enum Trial {
     NEW_CLUSTER(0, Row.NEW_HAND_OVERS),
+    FIRST_LOCKS(0, Row.FIRST_LOCKS),
     LOCKS_256(1, Row.LOCKS_256),
-    LOCKS_64(1, Row.LOCKS_64),
+    LOCKS_64(1, Row.LOCKS_64, Row.ELASTIC_64),
     LOCKS_16(1, Row.LOCKS_16),
-    LOCKS_1(1.5, Row.LOCKS_1, Row.CACHED_1),
+    LOCKS_1(1.5, Row.LOCKS_1, Row.ELASTIC_1, Row.CACHED_1),
     OWN_PATHS(2, Row.OWN_PATHS, Row.OWN_PATHS_CACHED),
     HAND_OVERS(2, Row.HAND_OVERS),
     TURNS(2, Row.TURNS, Row.TURNS_CACHED),

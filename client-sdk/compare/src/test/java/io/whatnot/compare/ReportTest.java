@@ -23,6 +23,13 @@ final class ReportTest {
     }
 
     @Test
+    void elasticInstancesHaveRowsInWhatnotsColumn() {
+        results.put(new Cell(Row.ELASTIC_1, Contender.ELASTIC), List.of(700.0));
+        Table table = new Table(List.of(Contender.WHATNOT, Contender.FLOOR), results, 40);
+        assertThat(table.line(Row.ELASTIC_1)).endsWith("flags | 1 | 700 |  |\n");
+    }
+
+    @Test
     void aTargetForATimeIsReachedByALowerRatio() {
         results.put(Cell.ours(Row.UPDATE), List.of(250.0));
         results.put(Cell.ours(Row.LOCK_TIME), List.of(100.0));

@@ -4,12 +4,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Some numbered clients of one system. Where a client stays at one node, client 0 is at a follower, like most clients, and
- * client {@link #AT_LEADER} is at the leader. A system implements only the calls that it has.
+ * Some numbered clients of one system. Where a client stays at one node, client 0 is at the leader, and the
+ * next two are at its followers. So a single worker talks to the leader in all systems. A system implements only the calls that it has.
  */
 public interface Clients {
     int NODES = 3;
-    int AT_LEADER = NODES - 1;
+    int AT_LEADER = 0;
     int VALUE_BYTES = 128;
 
     /** The system's fastest lock for a path that is mostly free. */

@@ -62,9 +62,8 @@ public final class EtcdClients implements Clients {
     }
 
     private Client connect(int client) {
-        return connections.add(Client.builder()
-                .endpoints(urls.get((leader + 1 + client) % NODES))
-                .build());
+        return connections.add(
+                Client.builder().endpoints(urls.get((leader + client) % NODES)).build());
     }
 
     @Override
@@ -125,7 +124,7 @@ public final class EtcdClients implements Clients {
 
     private synchronized Client watcher(int watcher) {
         while (watchers.size() < NODES) {
-            watchers.add(connect(watchers.size()));
+            watchers.add(connect(1 + watchers.size()));
         }
         return watchers.get(watcher % NODES);
     }

@@ -7,6 +7,7 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
 import io.whatnot.core.model.Value;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +29,13 @@ public final class WhatnotClients implements Clients {
             managers.add(connections.add(NamespaceManager.connect(String.join(",", addresses))));
             clients.add(managers.get(i).namespace(NAMESPACE));
         }
+    }
+
+    /** All clients are this one, which stays open. */
+    public static WhatnotClients sharing(NamespaceManager manager, Connections connections) {
+        WhatnotClients shared = new WhatnotClients(List.of(), 0, connections);
+        shared.clients.addAll(Collections.nCopies(NODES, manager.namespace(NAMESPACE)));
+        return shared;
     }
 
     public Namespace namespace(int client) {

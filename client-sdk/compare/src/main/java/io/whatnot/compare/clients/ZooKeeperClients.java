@@ -70,7 +70,7 @@ public final class ZooKeeperClients implements Clients {
     }
 
     private String address(int client) {
-        return addresses.get((leader + 1 + client) % NODES);
+        return addresses.get((leader + client) % NODES);
     }
 
     @Override
@@ -168,7 +168,7 @@ public final class ZooKeeperClients implements Clients {
     @Override
     public void watch(int watcher, String folder, Consumer<String> onPath) throws Exception {
         CompletableFuture<Boolean> connected = new CompletableFuture<>();
-        ZooKeeper client = connections.add(new ZooKeeper(address(watcher), SESSION_MILLIS, event -> {
+        ZooKeeper client = connections.add(new ZooKeeper(address(1 + watcher), SESSION_MILLIS, event -> {
             if (event.getState() == KeeperState.SyncConnected) {
                 connected.complete(true);
             }

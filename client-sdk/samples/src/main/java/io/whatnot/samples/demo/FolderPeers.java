@@ -19,12 +19,12 @@ import java.util.stream.Stream;
  * A platform for the processes of one machine. A folder lists the instances and keeps the record. The operating system
  * proves that a process has ended.
  */
-final class FolderPeers implements Peers {
+public final class FolderPeers implements Peers {
     private final Path folder;
     private final String endpoint;
 
     /** Lists this process in the folder: a file named by its process id has its endpoint. */
-    FolderPeers(Path folder, String endpoint) throws IOException {
+    public FolderPeers(Path folder, String endpoint) throws IOException {
         this.folder = folder.toAbsolutePath();
         this.endpoint = endpoint;
         write(folder.resolve(ProcessHandle.current().pid() + ".instance"), endpoint);
