@@ -21,6 +21,7 @@ import io.whatnot.core.state.State;
 import io.whatnot.core.state.UnsupportedLevelException;
 import io.whatnot.core.state.image.ImageReader;
 import io.whatnot.core.state.image.ImageWriter;
+import io.whatnot.core.wire.plain.PlainTargets;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -65,6 +66,8 @@ public final class CoreTargets implements FuzzTargets {
         targets.put("image", CoreTargets::image);
         targets.put("control-stream", EngineTargets::control);
         targets.put("watch-stream", EngineTargets::watch);
+        targets.put("plain-frames", PlainTargets::frames);
+        targets.put("plain-offer", PlainTargets::offer);
         return targets;
     }
 

@@ -21,7 +21,7 @@ public final class LogLoop implements Executor, AutoCloseable {
     private static final int SHARED_UP_TO_CORES = 4;
 
     /** Further clients get other loops, so that an event for thousands of watchers does not hold up the log. */
-    static final int CLIENTS_MAX = 64;
+    private static final int CLIENTS_MAX = 64;
 
     private final EventLoopGroup group;
     private final EventLoop loop;
@@ -35,8 +35,11 @@ public final class LogLoop implements Executor, AutoCloseable {
      * @param logOnDisk whether the log has threads of its own, so that clients gain nothing by this loop
      */
     public LogLoop(boolean logOnDisk) {
-        boolean isShared = !logOnDisk && Runtime.getRuntime().availableProcessors() <= SHARED_UP_TO_CORES;
-        this.placesForClients = new AtomicInteger(isShared ? CLIENTS_MAX : 0);
+        this(!logOnDisk && Runtime.getRuntime().availableProcessors() <= SHARED_UP_TO_CORES ? CLIENTS_MAX : 0);
+    }
+
+    LogLoop(int clientsMax) {
+        this.placesForClients = new AtomicInteger(clientsMax);
         this.group = Sockets.available().group(1, new DefaultThreadFactory("whatnot-log", true) {
             @Override
             protected Thread newThread(Runnable task, String name) {

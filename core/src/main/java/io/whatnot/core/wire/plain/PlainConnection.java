@@ -127,6 +127,10 @@ public final class PlainConnection extends ByteToMessageDecoder {
         return context().channel().isWritable();
     }
 
+    void flushSoon() {
+        context().executor().execute(context().channel()::flush);
+    }
+
     /** Runs a task when there is room again, after those that have waited longer. */
     void awaitRoom(Runnable task) {
         waiting.add(task);

@@ -102,6 +102,7 @@ public final class PlainServer implements ServerInterceptor {
                 @Override
                 public void onCancel() {
                     end();
+                    connection.flushSoon(); // after an unanswered ping, gRPC keeps the connection until a flush
                     callbacks.execute(listener()::onCancel);
                 }
 
