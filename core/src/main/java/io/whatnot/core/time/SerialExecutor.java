@@ -51,6 +51,21 @@ public final class SerialExecutor implements Executor {
         start();
     }
 
+    /** Runs a task on the calling thread if no other task waits or runs. Returns whether it did. */
+    public boolean runIfIdle(Runnable task) {
+        if (count.get() > 0 || !turn.compareAndSet(null, RUNNING)) {
+            return false;
+        }
+        try {
+            count.incrementAndGet();
+            run(task);
+        } finally {
+            turn.set(null);
+            start();
+        }
+        return true;
+    }
+
     private void start() {
         Turn next = new Turn();
         if (tasks.isEmpty() || !turn.compareAndSet(null, next)) {

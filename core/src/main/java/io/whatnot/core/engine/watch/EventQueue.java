@@ -25,6 +25,8 @@ final class EventQueue {
 
     private static final long BATCH_BYTES = (long) BATCH * EVENT_BYTES;
 
+    private static final long SHORT_BYTES = 8L * EVENT_BYTES;
+
     /** An item in the queue. */
     sealed interface Item permits Entry, Gap {}
 
@@ -114,6 +116,11 @@ final class EventQueue {
     /** Whether enough events are queued to wake the hub even if no watch matches. */
     boolean isWorthATurn() {
         return events.get() >= BATCH || bytes.get() >= BATCH_BYTES;
+    }
+
+    /** Whether there are only a few small events. */
+    boolean isShort() {
+        return bytes.get() <= SHORT_BYTES;
     }
 
     /** Whether the hub is far behind. */

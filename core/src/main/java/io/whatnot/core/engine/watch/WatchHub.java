@@ -33,8 +33,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Delivers events to the watches on this node, whether it is a leader, follower or learner.
  *
- * <p>The apply thread only adds an entry's effects to the {@link EventQueue}; the hub's own thread does the rest. That
- * thread wakes if a watch may match, or to store a batch of events in the {@link Histories}. A live watch gets
+ * <p>The apply thread adds an entry's effects to the {@link EventQueue}, and itself sends only a few events to a few
+ * watches. The hub's own thread does the rest, never at the same time. That thread wakes if a watch may match, or to
+ * store a batch of events in the {@link Histories}. A live watch gets
  * events as entries are applied. A watch falls behind if it has no credit or its connection is full. It then delays no
  * other watch, and is served from the history when there is room again. If the history no longer covers its position,
  * it ends with COMPACTED. Events are never skipped silently.
@@ -50,6 +51,8 @@ public final class WatchHub {
 
     /** The interval between progress notifications to a connection. */
     private static final long PROGRESS_MILLIS = 500;
+
+    private static final int AT_ONCE_WATCHES_MAX = 16;
 
     private final LongSupplier clusterId;
     private final NamespaceStateMachine machine;
@@ -150,9 +153,21 @@ public final class WatchHub {
         }
         added = applied.revision();
         // Order matters: queue first, then check the watches. A watch becomes live first, then checks the queue.
-        if (queue.isWorthATurn() || changesAccess || concernsWatches(applied)) {
+        if (queue.isWorthATurn() || changesAccess || (concernsWatches(applied) && !toldAtOnce())) {
             wantTurn();
         }
+    }
+
+    /** A few events for a few watches take less time on this thread than it takes to wake the hub's. */
+    private boolean toldAtOnce() {
+        return watches.count() <= AT_ONCE_WATCHES_MAX
+                && queue.isShort()
+                && executor.runIfIdle(() -> {
+                    tellAll();
+                    if (watches.connections.stream().anyMatch(connection -> !connection.behind.isEmpty())) {
+                        wantTurn();
+                    }
+                });
     }
 
     private static boolean hasEventsBefore(long epoch, Applied applied) {

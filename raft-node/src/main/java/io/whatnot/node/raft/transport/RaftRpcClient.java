@@ -179,11 +179,13 @@ public final class RaftRpcClient implements RpcClient {
         };
     }
 
-    /** A lost notice does no harm: JRaft's next heartbeat carries the same information. */
+    /**
+     * A lost notice does no harm: JRaft's next heartbeat carries the same information. It travels with the entries, so
+     * that it wakes no other loop on either node.
+     */
     private void notice(String to, AppendEntriesRequest notice) {
         if (!stopped) {
-            streams.to(to, RaftStream.VOTE_LANE, Objects.requireNonNull(options))
-                    .sendOneWay(notice);
+            streams.to(to, RaftStream.LOG_LANE, Objects.requireNonNull(options)).sendOneWay(notice);
         }
     }
 

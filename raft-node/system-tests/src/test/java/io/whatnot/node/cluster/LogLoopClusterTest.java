@@ -37,6 +37,9 @@ final class LogLoopClusterTest {
     private static final Pattern ALLOWED =
             Pattern.compile("ClassLoader\\.|\\.<clinit>|org\\.slf4j\\.|Lock\\.lock$|NativePRNG|confirmShutdown");
 
+    /** JRaft opens the small index of the latest snapshot where it finds that a follower needs it. */
+    private static final String SNAPSHOT_INDEX = "com.alipay.sofa.jraft.core.Replicator.installSnapshot";
+
     @TempDir
     Path folder;
 
@@ -61,7 +64,7 @@ final class LogLoopClusterTest {
                 .filter(event -> String.valueOf(event.getThread().getJavaName()).matches("whatnot-log-\\d.*"))
                 .filter(event -> !awaitsClass(event))
                 .map(LogLoopClusterTest::calls)
-                .filter(calls -> calls.stream().noneMatch(ALLOWED.asPredicate()))
+                .filter(calls -> calls.stream().noneMatch(ALLOWED.asPredicate()) && !calls.contains(SNAPSHOT_INDEX))
                 .map(calls -> String.join("\n", calls) + "\n\n")
                 .collect(Collectors.toSet());
     }
