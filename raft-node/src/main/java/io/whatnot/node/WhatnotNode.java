@@ -8,7 +8,6 @@ import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Tracing;
 import io.whatnot.core.protocol.v1.V1;
-import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.core.wire.TlsFiles;
@@ -21,6 +20,7 @@ import io.whatnot.node.members.elastic.seat.Seat;
 import io.whatnot.node.members.fixed.RaftLog;
 import io.whatnot.node.members.fixed.folder.RaftLogOptions;
 import io.whatnot.node.net.GrowingPool;
+import io.whatnot.node.net.LoopScheduler;
 import io.whatnot.node.net.NodeTransport;
 import io.whatnot.node.net.PeerChannels;
 import io.whatnot.node.net.TlsLibrary;
@@ -60,14 +60,15 @@ public final class WhatnotNode implements AutoCloseable {
     private static final long CLIENTS_POLL_MILLIS = 5;
 
     private final NodeConfig config;
-    private final SystemScheduler scheduler = new SystemScheduler("whatnot-ticker");
     private final ExecutorService reads = new GrowingPool("whatnot-reads", 1, 2);
     private final ExecutorService watches = new GrowingPool("whatnot-watches", 1, 1);
     private final @Nullable ExecutorService queueSteps;
     private final @Nullable TlsFiles tlsFiles;
     private final GrpcWire peers;
     private final NodeLog log;
-    private final Runnable releaseLoop;
+    /** The engine's timers. It also keeps the log's loop for the ports, which close after the log. */
+    private final LoopScheduler scheduler;
+
     private final Engine engine;
     private final AccessControl access;
     private final ClientServer server;
@@ -101,8 +102,8 @@ public final class WhatnotNode implements AutoCloseable {
             }
             this.transport = transport(config, tlsFiles);
             this.log = opener.open(transport);
-            this.releaseLoop = log.loop().use(); // the ports close after the log
-            opened.addLast(releaseLoop);
+            this.scheduler = log.loop().use();
+            opened.push(scheduler::close);
             opened.push(log::close);
             this.peers = GrpcWire.checked(
                     endpoint -> PeerChannels.open(endpoint, transport.toNodes(), log.loop()),
@@ -472,8 +473,8 @@ public final class WhatnotNode implements AutoCloseable {
         if (tlsFiles != null) {
             tlsFiles.close();
         }
+        scheduler.close();
         stopThreads();
-        releaseLoop.run();
     }
 
     /** Waits for clients to move. They know the new leader and disconnect, unless they must use only this node. */
@@ -489,7 +490,6 @@ public final class WhatnotNode implements AutoCloseable {
     }
 
     private void stopThreads() {
-        scheduler.close();
         reads.shutdown();
         watches.shutdown();
         if (queueSteps != null) {

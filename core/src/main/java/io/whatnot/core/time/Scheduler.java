@@ -8,6 +8,11 @@ public interface Scheduler {
     /** Runs a task once, not before that many milliseconds have passed. The task must not block. */
     Timer schedule(long delayMillis, Runnable task);
 
+    /** Runs a task on the event loop of the timers. Runs it at once if the caller is on that loop, or if there is none. */
+    default void runOnLoop(Runnable task) {
+        task.run();
+    }
+
     /**
      * Runs one step of a periodic task, whose steps each schedule the next as their last action. A step that throws has
      * not done so, and the task would end for good. So the step runs again, after at least a second.

@@ -77,13 +77,13 @@ public final class BoundedListener implements AutoCloseable {
         return withOwnLoops(whose, Sockets.available(), placement, connectionsMax, connectionsMax, refused);
     }
 
-    /** The same for the server of other nodes. It runs on the {@link PeerLoops}, except for the connections with entries. */
+    /** The same for the server of other nodes. It runs on the {@link PeerLoop}, except for the connections with entries. */
     public static BoundedListener forNodes(int connectionsMax, LogLoop log) {
-        PeerLoops loops = new PeerLoops();
+        PeerLoop loops = new PeerLoop();
         return new BoundedListener(
                 "nodes",
                 Sockets.available(),
-                loops.group(),
+                loops.loop(),
                 loops::close,
                 (connection, offer) -> offer == Offer.ENTRIES ? log.loop() : null,
                 connectionsMax,
@@ -109,7 +109,7 @@ public final class BoundedListener implements AutoCloseable {
             int connectionsMax,
             int connectionsMaxOfAddress,
             Runnable refused) {
-        int count = Math.max(2, Runtime.getRuntime().availableProcessors());
+        int count = Math.max(1, Runtime.getRuntime().availableProcessors() - 1); // the log's loop has a core too
         EventLoopGroup loops = sockets.eventLoops(count, "whatnot-" + whose + "-io");
         Runnable release = () -> loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         return new BoundedListener(

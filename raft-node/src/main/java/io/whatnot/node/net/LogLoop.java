@@ -7,13 +7,12 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The event loop of a node's log. It has the connections that carry entries. With the log in memory it also appends,
- * applies and answers, so a command wakes no other thread of the node. Heartbeats and votes have the {@link PeerLoops}, so
+ * applies and answers, so a command wakes no other thread of the node. Heartbeats and votes have the {@link PeerLoop}, so
  * a long command costs no leadership.
  */
 public final class LogLoop implements Executor, AutoCloseable {
@@ -27,7 +26,7 @@ public final class LogLoop implements Executor, AutoCloseable {
     private final EventLoop loop;
     private final AtomicInteger placesForClients;
     private final AtomicInteger uses = new AtomicInteger();
-    private final Runnable endOwnUse = use();
+    private final LoopScheduler own;
 
     /**
      * Starts the thread.
@@ -47,6 +46,7 @@ public final class LogLoop implements Executor, AutoCloseable {
             }
         });
         this.loop = group.next();
+        this.own = use();
         loop.execute(() -> {}); // creating a thread may fail later
     }
 
@@ -88,20 +88,20 @@ public final class LogLoop implements Executor, AutoCloseable {
         return loop;
     }
 
-    /** Keeps the thread, even after {@link #close}, until the returned action has run. */
-    public Runnable use() {
+    /** Returns timers on this loop. They keep its thread, even after {@link #close}, until they are closed too. */
+    public LoopScheduler use() {
         uses.incrementAndGet();
-        AtomicBoolean hasEnded = new AtomicBoolean();
-        return () -> {
-            if (!hasEnded.getAndSet(true) && uses.decrementAndGet() == 0) {
-                group.shutdownGracefully(PeerLoops.QUIET_MILLIS, PeerLoops.SHUTDOWN_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        return new LoopScheduler(loop, () -> {
+            if (uses.decrementAndGet() == 0) {
+                group.shutdownGracefully(
+                        LoopScheduler.QUIET_MILLIS, LoopScheduler.SHUTDOWN_MILLIS_MAX, TimeUnit.MILLISECONDS);
             }
-        };
+        });
     }
 
     /** Ends the creator's use. Close its channels and servers first. */
     @Override
     public void close() {
-        endOwnUse.run();
+        own.close();
     }
 }

@@ -35,9 +35,9 @@ public final class PeerChannels {
         return builder(endpoint, credentials).build();
     }
 
-    /** The same with plain frames, on the event loops of a node. */
-    public static ManagedChannel open(String endpoint, ChannelCredentials credentials, PeerLoops loops) {
-        return open(endpoint, credentials, loops.group(), Offer.PLAIN);
+    /** The same with plain frames, on the loop for heartbeats. */
+    public static ManagedChannel open(String endpoint, ChannelCredentials credentials, PeerLoop loops) {
+        return open(endpoint, credentials, loops.loop(), Offer.PLAIN);
     }
 
     /** The same for entries and commands. This end runs on the log's loop, and the other node puts its end on its own. */

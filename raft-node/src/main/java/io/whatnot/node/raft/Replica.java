@@ -10,6 +10,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.state.State;
 import io.whatnot.core.time.Scheduler;
+import io.whatnot.node.net.LoopScheduler;
 import io.whatnot.node.raft.base.FatalError;
 import io.whatnot.node.raft.base.Threads;
 import io.whatnot.node.raft.jraft.EarlyElection;
@@ -61,6 +62,7 @@ public final class Replica implements AutoCloseable {
     /** Null with the log on disk, whose appends and reads wait. */
     private final @Nullable JRaftQueues queues;
 
+    private final LoopScheduler onLoop;
     private final CommitNotices notices;
     private final HeapGauge heap;
     private final LeaderChanges leaderChanges;
@@ -94,7 +96,8 @@ public final class Replica implements AutoCloseable {
         this.port = port;
         this.fatal = fatal;
         this.queues = store.isOnDisk() ? null : new JRaftQueues(port.loop(), store::isWritingMetadata);
-        this.notices = new CommitNotices(port.scheduler());
+        this.onLoop = port.loop().use();
+        this.notices = new CommitNotices(onLoop);
         this.heap = new HeapGauge(
                 // The log is cut at each snapshot, so it reaches its bound only if snapshots take very long.
                 store.isOnDisk() ? 0 : Math.min(options.logBytesMax(), 3 * options.snapshotBytes()),
@@ -239,6 +242,7 @@ public final class Replica implements AutoCloseable {
         }
         processors.forEach(port.server()::unregisterProcessor);
         snapshotThread.shutdownNow();
+        onLoop.close();
         if (queues != null) {
             queues.close();
         }

@@ -34,13 +34,13 @@ final class LogLoopTest {
     @Test
     void theThreadEndsWithTheLastUse() {
         LogLoop log = new LogLoop(false);
-        Runnable release = log.use();
+        LoopScheduler timers = log.use();
         log.close();
         log.close();
 
         assertThat(CompletableFuture.supplyAsync(LogLoop::current, log).join()).isSameAs(log);
         assertThat(log.loop().isShuttingDown()).isFalse();
-        release.run();
+        timers.close();
         await().until(() -> log.loop().isTerminated());
     }
 }

@@ -59,7 +59,7 @@ final class PlainFramesTest {
 
     private final LogLoop log = new LogLoop(false);
     private final LogLoop clientLoop = new LogLoop(false);
-    private final PeerLoops loops = new PeerLoops();
+    private final PeerLoop loops = new PeerLoop();
     private final BoundedListener listener = BoundedListener.forNodes(100, log);
     private final Deque<Runnable> ends = new ArrayDeque<>();
     private final BlockingQueue<Served> served = new LinkedBlockingQueue<>();

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Follows the elections: opens a {@link LeaderTerm} when this node wins one, and closes it when the node no longer leads.
  *
  * <p>One thread at a time tells it of elections and entries, as the log does. All terms and the {@link Listener} share
- * one serial executor, so nothing of an old term runs after a new one has begun. That executor has no thread: a task
- * runs at once on the caller's, or else on the thread of the task before it.
+ * one serial executor, so nothing of an old term runs after a new one has begun. In a node of a cluster, that
+ * executor runs on the log's loop. In a local engine it has no thread, and a task runs on the thread that brings it.
  */
 public final class Leadership {
     /** Hears of this node's role, in order. No method may block. */
@@ -32,13 +32,14 @@ public final class Leadership {
 
     private final NodeParts node;
     private final Listener listener;
-    private final Executor serial = new SerialExecutor(Runnable::run);
+    private final Executor serial;
     private final MemoryLimit ownMemory;
     private volatile @Nullable LeaderTerm current;
 
     public Leadership(NodeParts node, Listener listener) {
         this.node = node;
         this.listener = listener;
+        this.serial = new SerialExecutor(node.scheduler()::runOnLoop);
         this.ownMemory = new MemoryLimit(node.endpoint(), node.log(), List.of());
     }
 

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Appends requests to the log in one term. Requests that arrive while earlier entries are in flight are batched into
  * one entry, stamped with cluster time. On a quiet cluster, a request is appended immediately.
  *
- * <p>An entry costs about as much as twenty requests, because it wakes about twenty threads on three nodes. The
+ * <p>An entry costs about as much as twenty requests, because it wakes three nodes, which exchange four messages. The
  * proposer therefore keeps few, large entries in flight: the higher the load, the less each request costs. As in
  * Nagle's algorithm (RFC 896), a second entry starts only if it is full, or if the first one is slow. {@link Linger} can delay
  * an entry for a moment, so that busy clients share it.

@@ -17,7 +17,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.node.net.PeerChannels;
-import io.whatnot.node.net.PeerLoops;
+import io.whatnot.node.net.PeerLoop;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * failure. The channels replace dead connections.
  */
 public final class RaftRpcClient implements RpcClient {
-    private final PeerLoops loops = new PeerLoops();
+    private final PeerLoop loops = new PeerLoop();
     private final PeerStreams streams = new PeerStreams(
             loops,
             (endpoint, credentials, log) -> log == null

@@ -36,7 +36,7 @@ final class OutOfMemoryTest {
         private static void fill() {
             await().atMost(Duration.ofSeconds(60))
                     .until(() -> Thread.getAllStackTraces().keySet().stream()
-                            .anyMatch(thread -> thread.getName().startsWith("whatnot-ticker")));
+                            .anyMatch(thread -> thread.getName().startsWith("whatnot-reads")));
             List<byte[]> pieces = new ArrayList<>();
             try {
                 while (!Thread.currentThread().isInterrupted()) {

@@ -6,12 +6,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-final class PeerLoopsTest {
+final class PeerLoopTest {
     @Test
     void closingOneUseDropsItsTasksAndLeavesTheOthersRunning() throws Exception {
-        try (PeerLoops kept = new PeerLoops()) {
-            PeerLoops closed = new PeerLoops();
-            assertThat(closed.group()).isSameAs(kept.group());
+        try (PeerLoop kept = new PeerLoop()) {
+            PeerLoop closed = new PeerLoop();
+            assertThat(closed.loop()).isSameAs(kept.loop());
             closed.close();
             closed.close();
 
@@ -20,7 +20,7 @@ final class PeerLoopsTest {
             kept.schedule(50, () -> first.complete(Thread.currentThread().getName()));
 
             assertThat(first.get(1, TimeUnit.MINUTES)).startsWith("whatnot-nodes-io");
-            assertThat(kept.group().isShuttingDown()).isFalse();
+            assertThat(kept.loop().isShuttingDown()).isFalse();
         }
     }
 }
