@@ -112,7 +112,7 @@ public final class JRaftQueues implements AutoCloseable {
     private void giveUp(String why) {
         hasFailed = true;
         LOG.warn(
-                "JRaft keeps its own threads, so commands take longer: {}. Use jraft-core {}, as Whatnot's BOM does",
+                "JRaft keeps its own threads, so commands take longer: {}. For the full speed, use jraft-core {}",
                 why,
                 JRaftVersion.KNOWN);
     }
