@@ -28,6 +28,24 @@ final class SerialExecutorTest {
         assertThat(serial.pending()).isZero();
     }
 
+    @Test
+    void aTaskRunsOnItsCallerOnlyWhileNoOtherWaitsOrRuns() {
+        List<String> ran = new ArrayList<>();
+        List<Runnable> turns = new ArrayList<>();
+        SerialExecutor serial = new SerialExecutor(turns::add);
+
+        assertThat(serial.runIfIdle(() -> {
+                    ran.add("inside: " + serial.runIfIdle(() -> ran.add("never")));
+                    serial.execute(() -> ran.add("queued"));
+                }))
+                .isTrue();
+        assertThat(serial.runIfIdle(() -> ran.add("never"))).isFalse();
+        turns.remove(0).run();
+
+        assertThat(ran).containsExactly("inside: false", "queued");
+        assertThat(serial.pending()).isZero();
+    }
+
     /** The executor refuses turns, accepts them and throws, runs refused ones, and runs them late. */
     @Test
     void whateverTheExecutorDoesTasksRunOnceAndInOrder() {

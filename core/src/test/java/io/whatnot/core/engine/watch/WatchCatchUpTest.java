@@ -29,6 +29,21 @@ class WatchCatchUpTest {
         return events;
     }
 
+    @Test
+    void aSmallEventNeedsNoTurnOfTheHubAndDoesNotOvertakeALargeOne() {
+        client.start(1);
+        node.settle();
+
+        node.put("/a", "first");
+        assertThat(client.events(1)).hasSize(1);
+        node.put("/b", "large".repeat(1_000));
+        node.put("/c", "small");
+        assertThat(client.events(1)).hasSize(1);
+
+        node.settle();
+        assertThat(client.events(1)).hasSize(3).last().asString().contains("/c");
+    }
+
     // ---- slow connections
 
     @Test
@@ -343,7 +358,7 @@ class WatchCatchUpTest {
         node.put("/a", "first");
         client.start(1);
         node.settle();
-        node.put("/a", "second");
+        node.put("/a", "second".repeat(1_000)); // too large to be sent at once
         node.put("/a", "third");
         State later = laterState(10);
         boolean[] done = {false};
