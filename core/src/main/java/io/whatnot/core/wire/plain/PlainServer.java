@@ -26,7 +26,7 @@ public final class PlainServer implements ServerInterceptor {
 
     private final int messageBytesMax;
 
-    /** @param messageBytesMax the largest message that the server accepts */
+    /** Creates an interceptor that ends a stream with a larger message than this. */
     public PlainServer(int messageBytesMax) {
         this.messageBytesMax = messageBytesMax;
     }

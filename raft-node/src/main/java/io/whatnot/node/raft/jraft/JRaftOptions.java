@@ -20,7 +20,7 @@ public final class JRaftOptions {
 
     private JRaftOptions() {}
 
-    /** @param queues null if JRaft keeps its own threads */
+    /** Sets the options. Without {@code queues}, JRaft keeps its own threads. */
     public static void configure(
             NodeOptions nodeOptions,
             ReplicaStore store,

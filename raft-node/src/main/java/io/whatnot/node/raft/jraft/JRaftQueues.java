@@ -49,7 +49,7 @@ public final class JRaftQueues implements AutoCloseable {
     private @Nullable Node node;
     private boolean hasFailed;
 
-    /** @param isWritingMetadata whether JRaft may hold its lock for a write to the disk */
+    /** Starts the thread for slow events. While the metadata is written, JRaft may hold its lock, so all events are slow. */
     public JRaftQueues(LogLoop loop, BooleanSupplier isWritingMetadata) {
         this.loop = loop;
         this.isWritingMetadata = isWritingMetadata;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerStreams {
     interface Connector {
-        /** @param loop null unless the channel is for entries */
+        /** Opens a channel. The loop is null unless the channel is for entries. */
         ManagedChannel open(String endpoint, ChannelCredentials credentials, @Nullable LogLoop loop);
     }
 
