@@ -8,6 +8,7 @@ import io.grpc.TlsServerCredentials;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -39,6 +40,8 @@ public final class GrpcPort {
                 .channelFactory(listener.receiving(tls(credentials), true))
                 .bossEventLoopGroup(listener.loops())
                 .workerEventLoopGroup(Reception.keepingLoops())
+                // The pings do its job. Setting it logs a warning if gRPC's greeting has found the connection closed.
+                .withChildOption(ChannelOption.SO_KEEPALIVE, null)
                 .addTransportFilter(describing(listener))
                 .intercept(new PlainServer(frameBytesMax)) // the first interceptor runs last
                 .directExecutor()
@@ -73,8 +76,8 @@ public final class GrpcPort {
             public Attributes transportReady(Attributes known) {
                 Channel connection = listener.connection(
                         known.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR), known.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
-                if (connection == null) { // closed
-                    return known;
+                if (connection == null) { // its calls must not pass for ones without TLS
+                    throw new IllegalStateException("the connection has closed");
                 }
                 Attributes.Builder all = known.toBuilder();
                 SslHandler tls = connection.pipeline().get(SslHandler.class);

@@ -5,7 +5,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandler;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultEventLoopGroup;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -15,7 +17,6 @@ import io.netty.util.concurrent.Future;
 import io.whatnot.core.wire.plain.Offer;
 import io.whatnot.core.wire.plain.PlainConnection;
 import java.util.List;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -114,36 +115,27 @@ final class Reception {
             connection.pipeline().addFirst(noReads);
             connection.config().setAutoRead(false);
             EventLoop loop = placement.loopOf(connection, offer);
-            if (loop == null) {
-                passOn(connection);
-            } else {
-                connection
-                        .deregister()
-                        .addListener(left -> loop.register(connection).addListener(moved -> passOn(connection)));
-            }
+            Future<?> placed = loop == null ? context.executor().submit(() -> {}) : move(connection, loop);
+            placed.addListener(done -> passOn(connection));
         }
 
-        private void passOn(Channel connection) {
-            try {
-                server.executor().execute(() -> {
-                    if (connection.isActive() && server.channel().isOpen()) {
-                        server.fireChannelRead(connection);
-                        connection.eventLoop().execute(() -> leave(connection));
-                    } else {
-                        connection.close();
-                    }
-                });
-            } catch (RejectedExecutionException stopping) {
+        private Future<?> move(Channel connection, EventLoop loop) {
+            ChannelPromise moved = connection.newPromise();
+            connection.deregister().addListener(left -> loop.register(moved));
+            return moved;
+        }
+
+        /** Calls the server on the connection's own loop, so that the connection can't close meanwhile. */
+        private void passOn(Channel connection) throws Exception {
+            ChannelHandlerContext acceptor = server.pipeline().lastContext();
+            if (!connection.isActive() || !server.channel().isOpen() || acceptor == null || acceptor == server) {
                 connection.close();
+                return;
             }
-        }
-
-        private void leave(Channel connection) {
-            if (connection.isActive()) {
-                connection.pipeline().remove(noReads);
-                connection.config().setAutoRead(true);
-                connection.pipeline().remove(this); // this passes the bytes on
-            }
+            ((ChannelInboundHandler) acceptor.handler()).channelRead(acceptor, connection);
+            connection.pipeline().remove(noReads);
+            connection.config().setAutoRead(true);
+            connection.pipeline().remove(this); // this passes the bytes on
         }
 
         @Override

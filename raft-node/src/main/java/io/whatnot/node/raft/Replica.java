@@ -330,9 +330,11 @@ public final class Replica implements AutoCloseable {
                 && heartbeat.getCommittedIndex() - fsm.appliedIndex() < JRaftOptions.QUEUE_SIZE / 2;
     }
 
-    /** Whether entries would wait for a term or a vote to be saved. */
+    /** Whether entries would wait for a term or a vote to be saved, or for room in the queue of commits. */
     private boolean mayWait(AppendEntriesRequest entries) {
-        return store.isWritingMetadata() || entries.getTerm() > rules.term();
+        return store.isWritingMetadata()
+                || entries.getTerm() > rules.term()
+                || entries.getCommittedIndex() - appliedIndex() >= JRaftOptions.QUEUE_SIZE / 2;
     }
 
     public boolean hasRoom() {

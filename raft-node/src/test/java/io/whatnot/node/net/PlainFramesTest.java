@@ -15,9 +15,12 @@ import io.grpc.stub.StreamObserver;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.util.ReferenceCountUtil;
 import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
@@ -28,10 +31,13 @@ import io.whatnot.core.wire.plain.PlainClient;
 import io.whatnot.node.raft.v1.RaftGrpc;
 import io.whatnot.node.raft.v1.RaftMessages;
 import io.whatnot.node.raft.v1.RaftMessages.Frame;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -44,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -192,8 +199,19 @@ final class PlainFramesTest {
                 .build());
     }
 
-    private static void inject(SocketChannel socket, String hex) {
-        socket.pipeline()
+    /** From now on, the client's gRPC can't answer pings. */
+    private static void mute(SocketChannel socket) {
+        socket.pipeline().addAfter(socket.pipeline().firstContext().name(), null, new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+                ReferenceCountUtil.release(message);
+                promise.setSuccess();
+            }
+        });
+    }
+
+    private static ChannelFuture inject(SocketChannel socket, String hex) {
+        return socket.pipeline()
                 .firstContext()
                 .writeAndFlush(Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex)));
     }
@@ -305,7 +323,9 @@ final class PlainFramesTest {
         try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), port);
                 Socket hesitant = new Socket(InetAddress.getLoopbackAddress(), port)) {
             hesitant.getOutputStream().write(HexFormat.of().parseHex("505249202a20"));
-            inject(sockets.take(), "3ffffff10000000001aabb");
+            SocketChannel socket = sockets.take();
+            inject(socket, "3ffffff10000000001aabb").sync();
+            mute(socket);
             Client other = new Client(channel()).echoes();
 
             assertThat(silent.getInputStream().read()).isEqualTo(-1);
@@ -313,6 +333,49 @@ final class PlainFramesTest {
             assertThat(half.closed.get().kind()).isEqualTo(StreamFailure.Kind.UNREACHABLE);
             other.echoes();
         }
+    }
+
+    @Test
+    void aFrameMayTakeLongerThanAPingIsAwaited() throws Exception {
+        serve(NodeTransport.PLAIN_TEXT);
+        Client slow = new Client(tapped(true)).echoes();
+        SocketChannel socket = sockets.take();
+        mute(socket);
+        Frame frame = numbered(7, 60);
+
+        inject(socket, "%06xf10000000001".formatted(frame.getSerializedSize()));
+        for (byte each : frame.toByteArray()) {
+            TimeUnit.MILLISECONDS.sleep(270);
+            inject(socket, HexFormat.of().toHexDigits(each));
+        }
+
+        assertThat(slow.frames.poll(30, TimeUnit.SECONDS)).isEqualTo(frame);
+        assertThat(slow.closed).isNotDone();
+    }
+
+    @Test
+    void connectionsThatEndWhileTheyAreReceivedLeaveNothingAndNoWarning() throws Exception {
+        serve(NodeTransport.PLAIN_TEXT);
+        byte[] offer = HexFormat.of()
+                .parseHex("505249202a20485454502f322e300d0a0d0a534d0d0a0d0a" + "000006040000000000f1a700000003");
+        PrintStream err = System.err;
+        ByteArrayOutputStream logged = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(logged, true, StandardCharsets.UTF_8));
+        try {
+            for (int i = 0; i < 90; i++) {
+                try (Socket brief = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                    brief.setSoLinger(i % 2 == 0, 0);
+                    brief.getOutputStream().write(offer);
+                    LockSupport.parkNanos(i * 20_000L);
+                }
+            }
+            await().atMost(Duration.ofSeconds(60)).until(() -> listener.connections() == 0);
+        } finally {
+            System.setErr(err);
+        }
+
+        assertThat(logged.toString(StandardCharsets.UTF_8)).doesNotContain("WARN io.netty");
+        new Client(channel()).echoes();
     }
 
     @Test

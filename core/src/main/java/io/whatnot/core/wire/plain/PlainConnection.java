@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,13 @@ public final class PlainConnection extends ByteToMessageDecoder {
     /** A frame in which the server counts the client's messages that have come by gRPC. */
     static final byte RECEIPT = (byte) 0xf2;
 
+    private static final long SIGN_OF_LIFE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final byte PING = 6;
+    private static final byte ACK = 1;
+
+    /** gRPC's servers put this into their pings, and accept it in any answer. */
+    private static final long PING_CONTENT = 0xdead;
+
     /** One end of a stream. Its methods are called on the connection's event loop. */
     interface Receiver {
         /** Whether it wants a frame with this header. If not, the frame is skipped. */
@@ -41,6 +50,8 @@ public final class PlainConnection extends ByteToMessageDecoder {
     }
 
     private final Map<Integer, Receiver> streams;
+    private final boolean isServer;
+    private final LongSupplier nanoTime;
     /** The streams that wait for room in the socket, in turn. */
     private final Queue<Runnable> waiting = new ArrayDeque<>();
 
@@ -50,18 +61,23 @@ public final class PlainConnection extends ByteToMessageDecoder {
     /** The bytes that are left of a frame that nobody wants. */
     private int toSkip;
 
-    private PlainConnection(Map<Integer, Receiver> streams, int prefaceBytes) {
+    private long signedNanos;
+
+    PlainConnection(Map<Integer, Receiver> streams, boolean isServer, LongSupplier nanoTime) {
         this.streams = streams;
-        this.toPass = prefaceBytes;
+        this.isServer = isServer;
+        this.nanoTime = nanoTime;
+        this.signedNanos = nanoTime.getAsLong();
+        this.toPass = isServer ? Offer.PREFACE_BYTES : 0;
     }
 
     /** Returns the handler for a connection whose client has made an {@link Offer}. It must see the first byte. */
     public static PlainConnection ofServer() {
-        return new PlainConnection(new ConcurrentHashMap<>(), Offer.PREFACE_BYTES);
+        return new PlainConnection(new ConcurrentHashMap<>(), true, System::nanoTime);
     }
 
     static PlainConnection ofClient(Map<Integer, Receiver> streams) {
-        return new PlainConnection(streams, 0);
+        return new PlainConnection(streams, false, System::nanoTime);
     }
 
     Map<Integer, Receiver> streams() {
@@ -80,7 +96,7 @@ public final class PlainConnection extends ByteToMessageDecoder {
     @Override
     protected void decode(ChannelHandlerContext ours, ByteBuf bytes, List<Object> nothing) {
         if (toPass == 0 && toSkip == 0 && bytes.readableBytes() > TYPE_AT) {
-            beginFrame(bytes);
+            beginFrame(ours, bytes);
         }
         int skipped = Math.min(toSkip, bytes.readableBytes());
         toSkip -= skipped;
@@ -92,13 +108,27 @@ public final class PlainConnection extends ByteToMessageDecoder {
         }
     }
 
-    private void beginFrame(ByteBuf bytes) {
+    /**
+     * Tells gRPC that plain bytes arrive. It would take the connection for idle, and close it if the answer to its ping is
+     * behind a large frame on a slow link. A server is shown such an answer, and a client a ping.
+     */
+    private void giveSignOfLife(ChannelHandlerContext ours) {
+        long now = nanoTime.getAsLong();
+        if (now - signedNanos >= SIGN_OF_LIFE_NANOS) {
+            signedNanos = now;
+            ByteBuf ping = frame(PING, 0, Long.BYTES).writeLong(PING_CONTENT);
+            ours.fireChannelRead(ping.setByte(TYPE_AT + 1, isServer ? ACK : 0));
+        }
+    }
+
+    private void beginFrame(ChannelHandlerContext ours, ByteBuf bytes) {
         int start = bytes.readerIndex();
         int length = bytes.getUnsignedMedium(start);
         byte type = bytes.getByte(start + TYPE_AT);
         if (type != MESSAGE && type != RECEIPT) {
             toPass = HEADER_BYTES + length; // at once, so that gRPC can refuse bytes that are no frame
         } else if (bytes.readableBytes() >= HEADER_BYTES) {
+            giveSignOfLife(ours);
             Receiver stream = streams.get(bytes.getInt(start + NUMBER_AT));
             if (stream == null || !stream.accepts(this, type, length)) {
                 toSkip = HEADER_BYTES + length;

@@ -54,7 +54,7 @@ public final class PlainTargets {
                 received.add(type + ":" + ByteBufUtil.hexDump(content));
             }
         };
-        EmbeddedChannel channel = new EmbeddedChannel(PlainConnection.ofClient(Map.of(OPEN_STREAM, stream)));
+        EmbeddedChannel channel = new EmbeddedChannel(new PlainConnection(Map.of(OPEN_STREAM, stream), false, () -> 0));
         for (int at = 0; at < input.length; at += piece) {
             channel.writeInbound(Unpooled.copiedBuffer(input, at, Math.min(piece, input.length - at)));
         }

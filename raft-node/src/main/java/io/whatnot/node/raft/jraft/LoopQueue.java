@@ -89,7 +89,7 @@ final class LoopQueue<T> {
             if (isNextSlow) {
                 aside.ask();
             } else if (isPublished(handled.get() + 1)) {
-                (rules.othersWait && !onlyQuick ? aside : onLoop).ask();
+                published();
             }
         }
     }

@@ -181,11 +181,13 @@ public final class RaftRpcClient implements RpcClient {
 
     /**
      * A lost notice does no harm: JRaft's next heartbeat carries the same information. It travels with the entries, so
-     * that it wakes no other loop on either node.
+     * that it wakes no other loop on either node. It asks for an answer, because silence would start a probe.
      */
     private void notice(String to, AppendEntriesRequest notice) {
         if (!stopped) {
-            streams.to(to, RaftStream.LOG_LANE, Objects.requireNonNull(options)).sendOneWay(notice);
+            RaftNodeOptions mine = Objects.requireNonNull(options);
+            RaftStream stream = streams.to(to, RaftStream.LOG_LANE, mine);
+            send(stream, notice, (result, failure) -> {}, mine.getRpcDefaultTimeout());
         }
     }
 

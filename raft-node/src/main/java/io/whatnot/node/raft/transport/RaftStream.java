@@ -27,7 +27,7 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
 
     static final String FILE_LANE = "file";
 
-    /** The id of a request that wants no response. */
+    /** The id of a request that wants no response. The latest release sends its commit notices so. */
     public static final long ONE_WAY = 0;
 
     /** The id of the request for the other node's level. The ids of other requests count up from 1. */
@@ -100,11 +100,6 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
     /** Sends a request. The handler may be called before this method returns. */
     void send(Message request, ResponseHandler waiting, long deadlineNanos) {
         send(calls.add(new Pending(waiting, deadlineNanos)), request);
-    }
-
-    /** Sends a request to which the other node does not respond. It may be lost. */
-    void sendOneWay(Message request) {
-        send(ONE_WAY, request);
     }
 
     private void send(long id, Message request) {

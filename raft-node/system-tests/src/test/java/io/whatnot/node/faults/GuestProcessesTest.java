@@ -96,6 +96,10 @@ final class GuestProcessesTest {
         full.ask(Ballast.FREE);
 
         first.awaitAnswer("copies", "3");
+        // The others learn of the leader's new session when they check in, once a second.
+        await().during(Duration.ofSeconds(4))
+                .atMost(PATIENCE)
+                .until(() -> first.ask("copies").equals("3"));
         first.process.close();
         platform.ended(first.name, first.endpoint, Duration.ZERO);
         assertThat(all.get(2).ask("lock /till")).isEqualTo("ok");
