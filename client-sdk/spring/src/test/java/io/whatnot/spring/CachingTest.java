@@ -269,6 +269,7 @@ final class CachingTest {
             a.read(KEY, "old");
             assertThatThrownBy(withoutCluster(a, () -> a.catalog.evict("other"))::join)
                     .hasCauseInstanceOf(WhatnotException.class);
+            cluster.pass(Duration.ofMinutes(1)); // an eviction can be refused while the entries' leases still hold
             assertThat(a.catalog.findLater(KEY, CompletableFuture.completedFuture("new")))
                     .isCompletedWithValue("new");
         }
