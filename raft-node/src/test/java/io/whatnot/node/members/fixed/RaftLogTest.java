@@ -400,12 +400,8 @@ final class RaftLogTest {
 
     /** Appends an entry, which these followers begin to apply but don't finish. */
     private static void holdBack(List<Told> followers, RaftLog leading) {
-        holdBack(followers, leading, BACKLOG_BYTES);
-    }
-
-    private static void holdBack(List<Told> followers, RaftLog leading, int entryBytes) {
         followers.forEach(told -> told.mayApply = new CompletableFuture<>());
-        leading.append(leading.term(), new byte[entryBytes], () -> {});
+        leading.append(leading.term(), new byte[BACKLOG_BYTES], () -> {});
         await().atMost(Duration.ofSeconds(20))
                 .until(() -> followers.stream().allMatch(told -> told.mayApply.getNumberOfDependents() > 0));
     }
@@ -507,7 +503,7 @@ final class RaftLogTest {
     }
 
     @Test
-    void aCommandThatHoldsUpTheLoopsOfAllNodesCostsNoLeadership() throws Exception {
+    void aCommandThatHoldsUpTheLoopsOfAMajorityCostsNoLeadership() throws Exception {
         Map<Told, RaftLog> nodes = startThree();
         Told leader = awaitLeader(nodes);
         RaftLog leading = Objects.requireNonNull(nodes.get(leader));
@@ -520,8 +516,14 @@ final class RaftLogTest {
             return all.stream().allMatch(told -> told.isOnLoop);
         });
         try {
-            // The followers learn of the commit from a heartbeat.
-            holdBack(all, leading, 1);
+            all.forEach(told -> told.mayApply = new CompletableFuture<>());
+            leading.append(term, new byte[1], () -> {});
+            // A heartbeat tells of the commit, but only a follower whose acknowledgement the leader has read.
+            await().atMost(Duration.ofSeconds(20))
+                    .until(() -> all.stream()
+                                    .filter(told -> told.mayApply.getNumberOfDependents() > 0)
+                                    .count()
+                            >= 2);
 
             assertThat(all).anyMatch(told -> told.isOnLoop);
             await().during(Duration.ofSeconds(4))
