@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Explains connections to a gRPC port whose TLS does not fit: another secret or authority, or TLS on one side only. gRPC
+ * Explains connections whose TLS does not fit: another secret or authority, or TLS on one side only. Their server
  * would log nothing, or a stack trace for each attempt. This class logs at most one line a minute.
  */
 final class FailedHandshakes {

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes a new connection through TLS and its first bytes, and only then gives it to its server. By then it is known which
- * event loop the connection belongs on; a server's handlers can't move to another. So no handshake runs on the {@link
+ * event loop the connection belongs on; a server's handlers can't move to another. So its handshake stays off the {@link
  * LogLoop}.
  */
 final class Reception {

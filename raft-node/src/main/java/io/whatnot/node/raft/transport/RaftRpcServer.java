@@ -47,8 +47,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The server for streams from other nodes. It passes each stream's requests to JRaft's processors in order. Entries and
- * quick heartbeats are handled on the event loop that read them, to avoid waking another thread. Other requests run on
- * threads that may block. When a node reopens a stream, the old stream is closed first: JRaft orders appends per connection, and a late
+ * quick heartbeats are handled on the event loop that read them, to avoid waking another thread. Other requests, and
+ * entries that may wait, run on threads that may block.
+ * When a node reopens a stream, the old stream is closed first: JRaft orders appends per connection, and a late
  * close of the old stream must not disturb that order.
  */
 public final class RaftRpcServer implements RpcServer {
