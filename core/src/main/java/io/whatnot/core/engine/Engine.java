@@ -364,7 +364,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         leadership.following(leader);
     }
 
-    @Override
+    /** Whether this node may answer for the cluster. False for a leader that must still begin a new epoch. */
     public boolean isServing() {
         return !leadership.awaitsEpoch();
     }

@@ -146,11 +146,6 @@ final class LoggedMachine implements ReplicatedLog.Listener {
     public void leading(long term, ReplicatedLog.@Nullable Reforming reforming) {}
 
     @Override
-    public boolean isServing() {
-        return true;
-    }
-
-    @Override
     public void following(@Nullable String leader) {}
 
     @Override

@@ -361,9 +361,6 @@ public interface ReplicatedLog extends AutoCloseable {
          */
         default void hideUntil(long epoch) {}
 
-        /** Whether this node may answer for the cluster. False for a leader that must still begin a new epoch. */
-        boolean isServing();
-
         /**
          * This node does not lead.
          *

@@ -10,22 +10,14 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
-import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import com.alipay.sofa.jraft.storage.LogStorage;
-import com.google.protobuf.ByteString;
 import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.model.FeatureLevel;
-import io.whatnot.core.state.State;
-import io.whatnot.core.state.commands.NamespaceStateMachine;
-import io.whatnot.core.testing.FreePorts;
 import io.whatnot.node.members.fixed.folder.MetadataFile;
 import io.whatnot.node.members.fixed.folder.RaftLogOptions;
-import io.whatnot.node.net.LogLoop;
 import io.whatnot.node.net.NodeTransport;
 import io.whatnot.node.raft.base.RaftMember;
-import io.whatnot.node.raft.jraft.JRaftOptions;
-import io.whatnot.node.raft.jraft.JRaftQueues;
 import io.whatnot.node.raft.log.SizedLogStorage;
 import io.whatnot.node.raft.log.Voters;
 import io.whatnot.node.raft.transport.PeerIds;
@@ -34,7 +26,6 @@ import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.v1.RaftMessages;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -43,138 +34,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** One node's log: its folder, its address, and that it leads itself. */
 @Timeout(60)
-final class RaftLogTest {
-    /** So many bytes are applied beside the log's loop. */
-    private static final int BACKLOG_BYTES = JRaftQueues.QUICK_BYTES_MAX + 1;
-
-    @TempDir
-    @SuppressWarnings("NullAway.Init")
-    private Path folder;
-
-    private final List<RaftLog> logs = new ArrayList<>();
-    private final Map<String, RaftLogOptions> optionsByNode = new HashMap<>();
-    private boolean onDisk;
-    private long snapshotBytes = 64 << 20;
-
-    @AfterEach
-    void close() {
-        logs.forEach(RaftLog::close);
-    }
-
-    /** Is told what happens. */
-    private static final class Told implements ReplicatedLog.Listener {
-        final List<String> applied = new CopyOnWriteArrayList<>();
-        volatile CompletableFuture<Boolean> mayApply = CompletableFuture.completedFuture(true);
-        volatile boolean isOnLoop;
-        String name = "";
-        volatile long term;
-        volatile ReplicatedLog.@Nullable Reforming reforming;
-
-        @Override
-        public void applied(long index, ByteString entry, ReplicatedLog.@Nullable Context context) {
-            isOnLoop = LogLoop.current() != null;
-            mayApply.join();
-            applied.add(entry.toStringUtf8());
-        }
-
-        @Override
-        public void leading(long term, ReplicatedLog.@Nullable Reforming reforming) {
-            this.reforming = reforming;
-            this.term = term;
-        }
-
-        @Override
-        public boolean isServing() {
-            return true;
-        }
-
-        @Override
-        public void following(@Nullable String leader) {
-            term = 0;
-        }
-
-        @Override
-        public void members(List<String> endpoints) {}
-
-        @Override
-        public State image() {
-            return new NamespaceStateMachine().state();
-        }
-
-        @Override
-        public void restored(long index, State state) {}
-    }
-
-    private static String endpoint(String host) throws IOException {
-        return host + ":" + FreePorts.port(host);
-    }
-
-    private RaftLog open(String cluster, String node, String endpoint, String listen, boolean fresh)
-            throws IOException {
-        RaftLog log = new RaftLog(
-                new RaftLogOptions(
-                        cluster,
-                        node,
-                        endpoint,
-                        listen,
-                        List.of(new RaftMember(node, "client of " + endpoint, endpoint)),
-                        folder,
-                        200,
-                        50,
-                        100_000,
-                        snapshotBytes,
-                        256 << 20,
-                        onDisk,
-                        100_000,
-                        FeatureLevel.NEWEST,
-                        fresh,
-                        false,
-                        0,
-                        null,
-                        NodeTransport.PLAIN_TEXT,
-                        true),
-                why -> {});
-        logs.add(log);
-        return log;
-    }
-
-    private RaftLog open(String cluster, String node) throws IOException {
-        String endpoint = endpoint("127.0.0.1");
-        return open(cluster, node, endpoint, endpoint, false);
-    }
-
-    private static Told start(RaftLog log) {
-        Told told = new Told();
-        log.start(told);
-        return told;
-    }
-
-    private static void awaitLeading(Told told) {
-        await().atMost(Duration.ofSeconds(20)).until(() -> told.term > 0);
-    }
-
+final class RaftLogTest extends WithLogs {
     @Test
     void aNodeAloneLeadsItselfAndAppliesWhatIsAppended() throws IOException {
         RaftLog log = open("shop", "n1");
@@ -250,160 +125,11 @@ final class RaftLogTest {
         assertThat(logged.toString(StandardCharsets.UTF_8)).doesNotContain("could not be appended");
     }
 
-    @Test
-    void aHeartbeatIsNotQuickIfItsTermIsNewOrTheNodeIsFarBehind() throws IOException {
-        RaftLog log = open("shop", "n1");
-        assertThat(log.replica().isQuick(heartbeat(0, 0)))
-                .as("before the start")
-                .isFalse();
-        Told told = start(log);
-        awaitLeading(told);
-
-        assertThat(log.replica().isQuick(heartbeat(told.term, 10))).isTrue();
-        assertThat(log.replica().isQuick(heartbeat(told.term + 1, 10))).isFalse();
-        assertThat(log.replica().isQuick(heartbeat(told.term, JRaftOptions.QUEUE_SIZE)))
-                .isFalse();
-    }
-
-    @Test
-    void noHeartbeatIsQuickWhileTheMetadataIsWritten() throws Exception {
-        RaftLog log = open("shop", "n1");
-        Told told = start(log);
-        awaitLeading(told);
-        log.append(told.term, new byte[1], () -> {});
-        await().until(() -> told.applied.size() == 1 && log.replica().isQuick(heartbeat(told.term, 0)));
-        Path stalledDisk = folder.resolve("raft-metadata.new");
-        assertThat(new ProcessBuilder("mkfifo", stalledDisk.toString()).start().waitFor())
-                .isZero();
-
-        log.raiseStoredTtl(3_600_000, () -> {});
-
-        try {
-            await().until(() -> !log.replica().isQuick(heartbeat(told.term, 0)));
-        } finally {
-            try (InputStream written = Files.newInputStream(stalledDisk)) {
-                Files.delete(stalledDisk);
-                written.readAllBytes();
-            }
-        }
-        await().until(() -> log.replica().isQuick(heartbeat(told.term, 0)));
-    }
-
-    @Test
-    void noHeartbeatIsQuickIfTheLogIsOnDisk() throws IOException {
-        onDisk = true;
-        RaftLog log = open("shop", "n1");
-        Told told = start(log);
-        awaitLeading(told);
-
-        assertThat(log.replica().isQuick(heartbeat(told.term, 0))).isFalse();
-    }
-
-    private static AppendEntriesRequest heartbeat(long term, long committedIndex) {
-        return AppendEntriesRequest.newBuilder()
-                .setTerm(term)
-                .setCommittedIndex(committedIndex)
-                .buildPartial();
-    }
-
-    @Test
-    void aNodeThatIsFarBehindWhenASnapshotIsDueGoesOnApplying() throws IOException {
-        snapshotBytes = 1 << 16;
-        RaftLog log = open("shop", "n1");
-        Told told = start(log);
-        awaitLeading(told);
-        log.append(told.term, new byte[1], () -> {});
-        await().until(() -> told.applied.size() == 1);
-        told.applied.clear();
-        try {
-            holdBack(List.of(told), log);
-            // Entries that are committed one by one take one place each in the queue of the apply thread.
-            for (int i = 1; i < JRaftOptions.QUEUE_SIZE; i++) {
-                long last = log.entries().getLastLogIndex();
-                log.append(told.term, new byte[100], () -> {});
-                while (log.entries().getLastLogIndex() == last
-                        && !Thread.currentThread().isInterrupted()) {
-                    LockSupport.parkNanos(10_000);
-                }
-            }
-        } finally {
-            told.mayApply.complete(true);
-        }
-
-        await().atMost(Duration.ofSeconds(20)).until(() -> told.applied.size() == JRaftOptions.QUEUE_SIZE);
-        await().atMost(Duration.ofSeconds(20)).until(() -> log.counters().getOrDefault("snapshots", 0L) > 0);
-    }
-
-    /** Starts a cluster of three nodes. */
-    private Map<Told, RaftLog> startThree() throws IOException {
-        List<RaftMember> members = new ArrayList<>();
-        while (members.size() < 3) {
-            String endpoint = endpoint("127.0.0.1");
-            if (members.stream().noneMatch(member -> member.raft().equals(endpoint))) {
-                members.add(new RaftMember("n" + members.size(), endpoint, endpoint));
-            }
-        }
-        Map<Told, RaftLog> nodes = new HashMap<>();
-        for (RaftMember member : members) {
-            optionsByNode.put(
-                    member.name(),
-                    new RaftLogOptions(
-                            "shop",
-                            member.name(),
-                            member.raft(),
-                            member.raft(),
-                            members,
-                            folder.resolve(member.name()),
-                            1_000,
-                            200,
-                            100_000,
-                            64 << 20,
-                            256 << 20,
-                            onDisk,
-                            100_000,
-                            FeatureLevel.NEWEST,
-                            false,
-                            false,
-                            0,
-                            null,
-                            NodeTransport.PLAIN_TEXT,
-                            true));
-            startAmong(nodes, member.name());
-        }
-        return nodes;
-    }
-
-    private void startAmong(Map<Told, RaftLog> nodes, String name) throws IOException {
-        RaftLog log = new RaftLog(Objects.requireNonNull(optionsByNode.get(name)), why -> {});
-        logs.add(log);
-        Told told = start(log);
-        told.name = name;
-        nodes.put(told, log);
-    }
-
     private static ReplicatedLog.MemberOutcome transfer(RaftLog leading, String to) {
         CompletableFuture<ReplicatedLog.MemberOutcome> outcome = new CompletableFuture<>();
         leading.changeMembers(
                 new ReplicatedLog.MemberChange(ReplicatedLog.MemberChange.Action.TRANSFER, to, ""), outcome::complete);
         return outcome.join();
-    }
-
-    private static Told awaitLeader(Map<Told, RaftLog> nodes) {
-        return await().atMost(Duration.ofSeconds(20))
-                .until(
-                        () -> nodes.keySet().stream()
-                                .filter(told -> told.term > 0)
-                                .findAny(),
-                        Optional::isPresent)
-                .orElseThrow();
-    }
-
-    /** Appends an entry, which these followers begin to apply but don't finish. */
-    private static void holdBack(List<Told> followers, RaftLog leading) {
-        followers.forEach(told -> told.mayApply = new CompletableFuture<>());
-        leading.append(leading.term(), new byte[BACKLOG_BYTES], () -> {});
-        await().atMost(Duration.ofSeconds(20))
-                .until(() -> followers.stream().allMatch(told -> told.mayApply.getNumberOfDependents() > 0));
     }
 
     /** The leader sends nothing more. To stop it would be different: it would ask a follower to take over. */
@@ -500,56 +226,6 @@ final class RaftLogTest {
         } finally {
             followers.forEach(told -> told.mayApply.complete(true));
         }
-    }
-
-    @Test
-    void aCommandThatHoldsUpTheLoopsOfAMajorityCostsNoLeadership() throws Exception {
-        Map<Told, RaftLog> nodes = startThree();
-        Told leader = awaitLeader(nodes);
-        RaftLog leading = Objects.requireNonNull(nodes.get(leader));
-        long term = leader.term;
-        List<Told> all = List.copyOf(nodes.keySet());
-        await().until(() -> {
-            int before = leader.applied.size();
-            leading.append(term, new byte[1], () -> {});
-            await().until(() -> all.stream().allMatch(told -> told.applied.size() > before));
-            return all.stream().allMatch(told -> told.isOnLoop);
-        });
-        try {
-            all.forEach(told -> told.mayApply = new CompletableFuture<>());
-            leading.append(term, new byte[1], () -> {});
-            // A heartbeat tells of the commit, but only a follower whose acknowledgement the leader has read.
-            await().atMost(Duration.ofSeconds(20))
-                    .until(() -> all.stream()
-                                    .filter(told -> told.mayApply.getNumberOfDependents() > 0)
-                                    .count()
-                            >= 2);
-
-            assertThat(all).anyMatch(told -> told.isOnLoop);
-            await().during(Duration.ofSeconds(4))
-                    .atMost(Duration.ofSeconds(30))
-                    .until(() -> leading.role().equals("leader")
-                            && nodes.values().stream().allMatch(log -> log.term() == term));
-        } finally {
-            all.forEach(told -> told.mayApply.complete(true));
-        }
-    }
-
-    @Test
-    void aSmallEntryIsAppliedOnTheLoopAndALargeOneBesideIt() throws IOException {
-        RaftLog log = open("shop", "n1");
-        Told told = start(log);
-        awaitLeading(told);
-
-        log.append(told.term, new byte[BACKLOG_BYTES], () -> {});
-        await().until(() -> told.applied.size() == 1);
-        assertThat(told.isOnLoop).isFalse();
-
-        // An entry may also be applied beside the loop while the metadata is written.
-        await().until(() -> {
-            log.append(told.term, new byte[1], () -> {});
-            return told.isOnLoop;
-        });
     }
 
     @Test
