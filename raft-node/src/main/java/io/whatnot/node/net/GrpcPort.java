@@ -11,7 +11,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.whatnot.core.wire.plain.PlainConnection;
 import io.whatnot.core.wire.plain.PlainServer;
@@ -57,9 +56,7 @@ public final class GrpcPort {
         if (!(credentials instanceof TlsServerCredentials tls)) {
             return null;
         }
-        return GrpcSslContexts.configure(
-                        SslContextBuilder.forServer(tls.getKeyManagers().get(0)))
-                .trustManager(tls.getTrustManagers().get(0))
+        return GrpcSslContexts.configure(NodeTransport.serverTls(tls))
                 .clientAuth(
                         switch (tls.getClientAuth()) {
                             case NONE -> ClientAuth.NONE;

@@ -4,6 +4,8 @@ import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerCredentials;
+import io.grpc.TlsServerCredentials;
+import io.netty.handler.ssl.SslContextBuilder;
 import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.TlsFiles;
 import java.io.IOException;
@@ -35,5 +37,11 @@ public record NodeTransport(ServerCredentials forClients, ServerCredentials forN
      */
     public static NodeTransport tls(TlsFiles files, String cluster, boolean clientsShow) throws IOException {
         return new NodeTransport(files.forClients(clientsShow), files.forNodes(cluster), files.toNodes(cluster));
+    }
+
+    /** Begins the TLS of a port that has these credentials. The caller says whether clients must show a certificate. */
+    public static SslContextBuilder serverTls(TlsServerCredentials credentials) {
+        return SslContextBuilder.forServer(credentials.getKeyManagers().get(0))
+                .trustManager(credentials.getTrustManagers().get(0));
     }
 }

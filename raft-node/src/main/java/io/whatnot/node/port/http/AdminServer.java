@@ -15,7 +15,6 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.whatnot.core.engine.Engine;
 import io.whatnot.core.protocol.v1.V1;
@@ -24,6 +23,7 @@ import io.whatnot.node.access.Authenticator;
 import io.whatnot.node.access.Gatekeeper;
 import io.whatnot.node.access.NodeHosts;
 import io.whatnot.node.net.BoundedListener;
+import io.whatnot.node.net.NodeTransport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Future;
@@ -114,8 +114,7 @@ public final class AdminServer implements AutoCloseable {
         if (!(credentials instanceof TlsServerCredentials tls)) {
             return null;
         }
-        return SslContextBuilder.forServer(tls.getKeyManagers().get(0))
-                .trustManager(tls.getTrustManagers().get(0))
+        return NodeTransport.serverTls(tls)
                 .clientAuth(ClientAuth.OPTIONAL) // Routes demands a required certificate, except for health checks
                 .build();
     }

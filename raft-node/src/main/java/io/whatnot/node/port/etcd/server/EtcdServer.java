@@ -13,8 +13,8 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.whatnot.node.net.BoundedListener;
+import io.whatnot.node.net.NodeTransport;
 import io.whatnot.node.port.etcd.call.EtcdMethod;
 import io.whatnot.node.port.etcd.connection.Connections;
 import io.whatnot.node.port.etcd.grpc.GrpcMethods;
@@ -75,8 +75,7 @@ final class EtcdServer implements AutoCloseable {
         if (!(credentials instanceof TlsServerCredentials tls)) {
             return null;
         }
-        return SslContextBuilder.forServer(tls.getKeyManagers().get(0))
-                .trustManager(tls.getTrustManagers().get(0))
+        return NodeTransport.serverTls(tls)
                 .clientAuth(ClientAuth.OPTIONAL)
                 .applicationProtocolConfig(new ApplicationProtocolConfig(
                         Protocol.ALPN,
