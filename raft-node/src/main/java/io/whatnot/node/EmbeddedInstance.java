@@ -19,25 +19,25 @@ import org.jspecify.annotations.Nullable;
 
 /** An instance of an elastic cluster, as the SDK in its process sees it. */
 final class EmbeddedInstance implements ElasticNode {
-    private final InstanceHost host;
+    private final InstanceNodes nodes;
     private final String endpoint;
     private final Instance instance;
 
     /** Opens both ports, and begins to look for the cluster. */
     EmbeddedInstance(Map<String, String> settings, Platform platform, @Nullable Consumer<AuditRecord> audit)
             throws IOException {
-        this.host = InstanceHost.open(settings, audit, FeatureLevel.NEWEST);
-        this.endpoint = host.config().self().client();
+        this.nodes = InstanceNodes.open(settings, audit, FeatureLevel.NEWEST);
+        this.endpoint = nodes.config().self().client();
         try {
             this.instance = new Instance(
-                    host.config().cluster(),
+                    nodes.config().cluster(),
                     endpoint,
                     platform,
-                    host,
+                    nodes.host(),
                     FeatureLevel.NEWEST,
                     InstanceSettings.leaveMillis(settings));
         } catch (RuntimeException | Error e) {
-            host.close();
+            nodes.host().close();
             throw e;
         }
         try {
@@ -55,12 +55,12 @@ final class EmbeddedInstance implements ElasticNode {
 
     @Override
     public Engine engine() {
-        return host.node().engine();
+        return nodes.node().engine();
     }
 
     @Override
     public String waitsFor() {
-        return host.waitsFor();
+        return nodes.waitsFor();
     }
 
     @Override
@@ -81,7 +81,7 @@ final class EmbeddedInstance implements ElasticNode {
     @Override
     public void leave() {
         instance.leave();
-        TemporaryFolder.deleteOnExit(host.config().data()); // after SIGTERM, nobody may call close()
+        TemporaryFolder.deleteOnExit(nodes.config().data()); // after SIGTERM, nobody may call close()
     }
 
     @Override

@@ -26,6 +26,7 @@ import io.whatnot.core.wire.Endpoints;
 import io.whatnot.node.config.InstanceSettings;
 import io.whatnot.node.config.NodeConfig;
 import io.whatnot.node.members.elastic.seat.Generation;
+import io.whatnot.node.members.elastic.seat.Host;
 import io.whatnot.node.members.elastic.seat.MemberId;
 import io.whatnot.node.members.elastic.seat.Membership;
 import io.whatnot.node.members.elastic.seat.Seat;
@@ -76,7 +77,8 @@ final class SeatTest {
     /** One host and its latest seat. */
     private final class Place implements Seat.Owner, AutoCloseable {
         final String endpoint;
-        final InstanceHost host;
+        final InstanceNodes nodes;
+        final Host host;
         volatile String waitsFor = "";
         MemberId id;
         Seat seat;
@@ -88,7 +90,8 @@ final class SeatTest {
         Place(String endpoint) throws IOException {
             this.endpoint = endpoint;
             settings.putAll(Map.of("endpoint", endpoint, "data", folder.toString()));
-            host = InstanceHost.open(settings, null, FeatureLevel.NEWEST);
+            nodes = InstanceNodes.open(settings, null, FeatureLevel.NEWEST);
+            host = nodes.host();
             id = new MemberId(endpoint, ++numbers);
             seat = host.open(id, this);
             opened.push(this);
@@ -128,7 +131,7 @@ final class SeatTest {
         }
 
         String role() {
-            return host.node().status().getRole();
+            return nodes.node().status().getRole();
         }
 
         NamespaceManager connect() {
@@ -194,7 +197,7 @@ final class SeatTest {
         Namespace app = one.connect().namespace("app");
         LeaseContext released = app.lease("/released").acquire();
         LeaseContext held = app.lease("/held").acquire();
-        Engine engine = one.host.node().engine();
+        Engine engine = one.nodes.node().engine();
 
         one.seat.pauseWrites(true);
         var put = app.putAsync("/a", Value.of("paused"), Put.with());
@@ -228,7 +231,7 @@ final class SeatTest {
         Namespace app = one.connect().namespace("app");
         app.put("/a", Value.of("before"));
         AtomicInteger applied = new AtomicInteger();
-        one.host.node().engine().plant((observer, entry) -> {
+        one.nodes.node().engine().plant((observer, entry) -> {
             applied.incrementAndGet();
             throw new LastingError();
         });
@@ -268,11 +271,11 @@ final class SeatTest {
         one.waitsFor = "it waits for a test";
         assertThat(one.seat.status()).isEqualTo(Seat.Status.EMPTY);
         assertThat(one.role()).isEqualTo("client");
-        assertThat(one.host.node().status().getWaitsFor()).isEqualTo("it waits for a test");
+        assertThat(one.nodes.node().status().getWaitsFor()).isEqualTo("it waits for a test");
         one.waitsFor = "";
 
         one.lead(FIRST);
-        Engine engine = one.host.node().engine();
+        Engine engine = one.nodes.node().engine();
         NamespaceManager client = one.connect();
         LeaseContext lock = client.namespace("app").lease("/job").acquire();
         assertThat(lock.token().value()).isGreaterThan(FIRST.firstRevision());
@@ -287,7 +290,7 @@ final class SeatTest {
         assertThat(one.seat.status().hasHolders()).isTrue();
 
         one.lead(WITHOUT_LOSS);
-        assertThat(one.host.node().engine()).isSameAs(engine);
+        assertThat(one.nodes.node().engine()).isSameAs(engine);
         assertThat(engine.state().revision()).isEqualTo(sealed.revision());
         client.namespace("app").put("/a", Value.of("later"));
         assertThat(lock.isHeld()).isTrue();
@@ -358,16 +361,16 @@ final class SeatTest {
         settings.put("raft.electionTimeoutMillis", "5000"); // it must still lead when the entry comes
         Place heir = new Place().lead(FIRST);
         Place other = heir.add(Change.ADD_VOTER, new Place(), FIRST);
-        Engine engine = heir.host.node().engine();
+        Engine engine = heir.nodes.node().engine();
         Namespace app = heir.connect().namespace("app");
         app.put("/a", Value.of("committed"));
         List<WatchEvent> events = new CopyOnWriteArrayList<>();
         app.watch("/").recursive().start((revision, changes) -> events.addAll(changes));
         other.seat.seal();
         long elements = engine.status().getElements();
-        long bytes = heir.host.node().status().getCountersOrThrow("log_bytes");
+        long bytes = heir.nodes.node().status().getCountersOrThrow("log_bytes");
         CompletableFuture<?> put = app.putAsync("/tail", Value.of("x".repeat(10_000)), Put.with());
-        soon().until(() -> heir.host.node().status().getCountersOrThrow("log_bytes") > bytes + 10_000);
+        soon().until(() -> heir.nodes.node().status().getCountersOrThrow("log_bytes") > bytes + 10_000);
 
         heir.seat.seal();
         assertThat(engine.status().getElements()).isEqualTo(elements);
@@ -385,7 +388,7 @@ final class SeatTest {
 
         other.reopen();
         heir.add(Change.ADD_VOTER, other, AFTER_LOSS);
-        assertThat(other.host.node().status().getElements()).isEqualTo(elements + 2);
+        assertThat(other.nodes.node().status().getElements()).isEqualTo(elements + 2);
     }
 
     @Test
@@ -426,8 +429,8 @@ final class SeatTest {
         }
         Place two = one.add(Change.ADD_VOTER, new Place(endpoints.get(1)), FIRST);
         assertThat(two.seat.status().leader()).isEqualTo(one.id);
-        assertThat(two.host.node().status().getRevision())
-                .isEqualTo(one.host.node().status().getRevision());
+        assertThat(two.nodes.node().status().getRevision())
+                .isEqualTo(one.nodes.node().status().getRevision());
     }
 
     @Test
@@ -439,7 +442,7 @@ final class SeatTest {
         for (int i = 0; i < 250; i++) {
             app.put("/a", Value.of("v" + i));
         }
-        soon().until(() -> one.host.node().status().getCountersOrThrow("snapshots") == 2);
+        soon().until(() -> one.nodes.node().status().getCountersOrThrow("snapshots") == 2);
         MoreFiles.deleteDirectoryContents(folder, RecursiveDeleteOption.ALLOW_INSECURE);
 
         Place two = one.add(Change.ADD_VOTER, new Place(), FIRST);
@@ -463,12 +466,12 @@ final class SeatTest {
         for (int i = 0; i < 250; i++) {
             app.put("/a", Value.of("v" + i));
         }
-        assertThat(one.host.node().status().getCountersOrThrow("snapshots")).isZero();
+        assertThat(one.nodes.node().status().getCountersOrThrow("snapshots")).isZero();
 
         Files.delete(folder);
         soon().until(() -> {
             app.put("/b", Value.of("more"));
-            return one.host.node().status().getCountersOrThrow("snapshots") > 0;
+            return one.nodes.node().status().getCountersOrThrow("snapshots") > 0;
         });
     }
 

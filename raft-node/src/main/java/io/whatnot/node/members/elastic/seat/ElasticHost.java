@@ -23,6 +23,9 @@ public final class ElasticHost implements Host {
     public interface Nodes {
         /** Returns what stops them. */
         Runnable start(NodeLog log, Seat.Owner owner) throws IOException;
+
+        /** Called when the host is closed, after the last seat. */
+        void close();
     }
 
     private final ReplicaOptions options;
@@ -61,7 +64,7 @@ public final class ElasticHost implements Host {
         try {
             port.listen(PORT_REMEDY);
         } catch (IOException e) {
-            close();
+            closePort();
             throw e;
         }
     }
@@ -83,6 +86,11 @@ public final class ElasticHost implements Host {
 
     @Override
     public void close() {
+        closePort();
+        nodes.close();
+    }
+
+    private void closePort() {
         client.shutdown();
         port.close();
     }

@@ -6,10 +6,6 @@ import io.whatnot.node.config.ConfigException;
 import io.whatnot.node.config.InstanceSettings;
 import io.whatnot.node.config.NodeConfig;
 import io.whatnot.node.members.elastic.seat.ElasticHost;
-import io.whatnot.node.members.elastic.seat.Host;
-import io.whatnot.node.members.elastic.seat.InstanceCalls;
-import io.whatnot.node.members.elastic.seat.MemberId;
-import io.whatnot.node.members.elastic.seat.Room;
 import io.whatnot.node.members.elastic.seat.Seat;
 import io.whatnot.node.members.elastic.seat.TemporaryFolder;
 import io.whatnot.node.raft.NodeLog;
@@ -22,8 +18,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The host of an instance in an application. It has the temporary folder, and gives each seat a {@link WhatnotNode}. */
-final class InstanceHost implements Host {
+/** Gives each seat of an instance a {@link WhatnotNode}, and has what they share: settings, keys and the temporary folder. */
+final class InstanceNodes implements ElasticHost.Nodes {
     private final NodeConfig config;
     private final @Nullable Consumer<AuditRecord> audit;
     private final int levelMax;
@@ -37,11 +33,11 @@ final class InstanceHost implements Host {
      *
      * @throws IllegalArgumentException if a setting is invalid
      */
-    static InstanceHost open(Map<String, String> settings, @Nullable Consumer<AuditRecord> audit, int levelMax)
+    static InstanceNodes open(Map<String, String> settings, @Nullable Consumer<AuditRecord> audit, int levelMax)
             throws IOException {
         Path folder = TemporaryFolder.createIn(InstanceSettings.parentFolder(settings));
         try {
-            return new InstanceHost(read(settings, folder), audit, levelMax);
+            return new InstanceNodes(read(settings, folder), audit, levelMax);
         } catch (IOException | RuntimeException | Error e) {
             TemporaryFolder.delete(folder);
             throw e;
@@ -56,7 +52,7 @@ final class InstanceHost implements Host {
         }
     }
 
-    private InstanceHost(NodeConfig config, @Nullable Consumer<AuditRecord> audit, int levelMax) throws IOException {
+    private InstanceNodes(NodeConfig config, @Nullable Consumer<AuditRecord> audit, int levelMax) throws IOException {
         WhatnotNode.checkSurroundings(config);
         this.config = config;
         this.audit = audit;
@@ -79,14 +75,15 @@ final class InstanceHost implements Host {
                     WhatnotNode.transport(config, tlsFiles),
                     options,
                     config.data(),
-                    this::startNode);
+                    this);
         } catch (IOException | RuntimeException | Error e) {
             closeTlsFiles();
             throw e;
         }
     }
 
-    private Runnable startNode(NodeLog log, Seat.Owner owner) throws IOException {
+    @Override
+    public Runnable start(NodeLog log, Seat.Owner owner) throws IOException {
         WhatnotNode node = WhatnotNode.ofSeat(config, audit, levelMax, log, owner);
         latest = node;
         waitsFor = owner::waitsFor;
@@ -107,24 +104,13 @@ final class InstanceHost implements Host {
         return Objects.requireNonNull(latest, "no seat was opened");
     }
 
-    @Override
-    public InstanceCalls calls() {
-        return host.calls();
-    }
-
-    @Override
-    public Seat open(MemberId id, Seat.Owner owner) throws IOException {
-        return host.open(id, owner);
-    }
-
-    @Override
-    public Room room() {
-        return host.room();
+    /** Closing the host closes this object too. */
+    ElasticHost host() {
+        return host;
     }
 
     @Override
     public void close() {
-        host.close();
         closeTlsFiles();
         TemporaryFolder.delete(config.data());
     }
