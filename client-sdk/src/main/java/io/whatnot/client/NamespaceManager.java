@@ -228,8 +228,8 @@ public interface NamespaceManager extends AutoCloseable {
          * Makes this process an instance of an elastic cluster, which grows and shrinks with your service. Needs {@link
          * #cluster}, and the module {@code whatnot-embedded} or {@code whatnot-raft-node}. Call {@link #build} at the end.
          *
-         * <p>An instance listens at its {@linkplain #withAddress address} and at the next port. Unless that is a loopback address,
-         * it needs the text that {@code whatnot secret} prints: in the variable {@code WHATNOT_SECRET}, or by {@link Tls#secret(String)}. To do
+         * <p>An instance listens at its {@linkplain #withAddress address} and at the next port. Unless that is a loopback address, or
+         * its peers are {@link Peers#jdbc}, it needs the text that {@code whatnot secret} prints: in the variable {@code WHATNOT_SECRET}, or by {@link Tls#secret(String)}. To do
          * without, set the variable {@code WHATNOT_INSECURE} or the {@linkplain #withNodeSetting setting} {@code insecure} to true.
          *
          * <p>The instance leaves the cluster when you close the manager, or when the JVM shuts down, as on SIGTERM. The manager

@@ -1,16 +1,35 @@
 package io.whatnot.client;
 
 import io.whatnot.client.internal.peers.DnsPeers;
+import io.whatnot.client.internal.peers.JdbcPeers;
 import io.whatnot.client.internal.peers.KubernetesPeers;
 import io.whatnot.core.platform.Platform;
 import java.nio.file.Path;
 import java.time.Duration;
+import javax.sql.DataSource;
 
 /**
  * How the instances of a service find each other. Implement it for a platform that is not built in. The built-in ones are
  * immutable: each option returns a new value. They accept at most 1,000 instances.
  */
 public interface Peers extends Platform {
+    /**
+     * The instances find each other in the table {@code whatnot_peers} of the service's own database: PostgreSQL, MySQL,
+     * MariaDB or H2. The first instance creates the table if it is missing, and puts a secret for TLS into it, unless you
+     * have set one. <b>Whoever can read the table can join the cluster.</b>
+     *
+     * <p>The cluster has a {@linkplain #fencedAfter fence} of 20 seconds, so it needs no operator after any crash. A lock
+     * never waits for the database, but the cluster pauses while the database is down for longer than the fence.
+     *
+     * <p>An instance takes the address of its machine's default route, and two free ports from 7400 to 7599. {@code
+     * WHATNOT_ADDRESS} overrides both.
+     *
+     * @param database each instance keeps one of its connections until the manager is closed, so a pool needs at least two
+     */
+    static Jdbc jdbc(DataSource database) {
+        return JdbcPeers.of(database);
+    }
+
     /**
      * The instances are the pods of this pod's namespace that have these labels. The cluster needs no operator: Kubernetes
      * proves that a process has ended, and keeps the cluster's record in the Lease {@code whatnot-CLUSTER}.
@@ -39,6 +58,33 @@ public interface Peers extends Platform {
      */
     static Dns dns(String nameAndPort) {
         return DnsPeers.of(nameAndPort);
+    }
+
+    /** The instances in a table. */
+    interface Jdbc extends Peers {
+        /**
+         * The name of the table, with or without a schema. Default: {@code whatnot_peers}. Clusters with different names can
+         * share a table.
+         *
+         * @throws IllegalArgumentException if the name would need quotes in SQL
+         */
+        Jdbc table(String name);
+
+        /**
+         * The name or address at which the other instances reach this machine. Use {@code 127.0.0.1} on a laptop and in
+         * tests, so that a change of the network does not matter.
+         *
+         * @throws IllegalArgumentException if this is no host
+         */
+        Jdbc host(String host);
+
+        /**
+         * The time of the {@linkplain #fencedAfter fence}. The cluster outlasts an outage of the database of about three
+         * quarters of this time without a pause, and waits for all of it after the crash of a majority.
+         *
+         * @param time from 5 seconds to 10 minutes
+         */
+        Jdbc fenceAfter(Duration time);
     }
 
     /** The instances in pods. A pod needs none of these options. An option wins over its variable. */
@@ -73,6 +119,17 @@ public interface Peers extends Platform {
          * have {@code http}. Default: {@code KUBERNETES_SERVICE_HOST} and {@code KUBERNETES_SERVICE_PORT}.
          */
         Kubernetes apiServer(String url);
+
+        /**
+         * Gives the cluster a {@linkplain #fencedAfter fence}. It then goes on by itself after machines have failed, and a
+         * deletion by force can't cause two clusters. In return it pauses while the API is down for longer than this time,
+         * and it waits for this time after the crash of a majority, even if Kubernetes has a proof.
+         *
+         * @param time from 5 seconds to 10 minutes, such as 30 seconds
+         */
+        default Kubernetes fenceAfter(Duration time) {
+            throw Unimplemented.method(this, "Peers.Kubernetes.fenceAfter(Duration)");
+        }
     }
 
     /** The instances behind a DNS name. */

@@ -115,6 +115,7 @@ final class ArchitectureTest {
         String name = type.getBaseComponentType().getPackageName();
         return !type.getBaseComponentType().isPrimitive()
                 && !name.startsWith("java.")
+                && !name.equals("javax.sql")
                 && !name.equals("com.sun.net.httpserver") // which the JDK exports, too
                 && !name.equals(API)
                 && !name.equals("io.whatnot.core.model")

@@ -1,11 +1,13 @@
 package io.whatnot.node;
 
+import io.whatnot.core.embedded.Directory;
 import io.whatnot.core.embedded.ElasticNode;
 import io.whatnot.core.engine.Engine;
 import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.platform.Platform;
+import io.whatnot.core.wire.CurrentSecret;
 import io.whatnot.core.wire.Leftovers;
 import io.whatnot.node.config.InstanceSettings;
 import io.whatnot.node.members.elastic.Instance;
@@ -26,7 +28,8 @@ final class EmbeddedInstance implements ElasticNode {
     /** Opens both ports, and begins to look for the cluster. */
     EmbeddedInstance(Map<String, String> settings, Platform platform, @Nullable Consumer<AuditRecord> audit)
             throws IOException {
-        this.nodes = InstanceNodes.open(settings, audit, FeatureLevel.NEWEST);
+        CurrentSecret secret = platform instanceof Directory directory ? directory.secret() : null;
+        this.nodes = InstanceNodes.open(settings, audit, FeatureLevel.NEWEST, secret);
         this.endpoint = nodes.config().self().client();
         try {
             this.instance = new Instance(

@@ -27,7 +27,7 @@ record ForcedQuorum(NodeConfig config, List<String> dead) {
         }
         try (TlsFiles files = WhatnotNode.tlsFiles(config)) {
             return !UnsafeRecoveryTool.answers(
-                    config.cluster(), config.self().raft(), WhatnotNode.transport(config, files));
+                    config.cluster(), config.self().raft(), WhatnotNode.transport(config, files, null));
         }
     }
 
@@ -44,7 +44,7 @@ record ForcedQuorum(NodeConfig config, List<String> dead) {
     String force() throws IOException {
         try (TlsFiles files = WhatnotNode.tlsFiles(config)) {
             List<String> voters = UnsafeRecoveryTool.run(
-                    config.cluster(), config.self().raft(), dead, WhatnotNode.transport(config, files));
+                    config.cluster(), config.self().raft(), dead, WhatnotNode.transport(config, files, null));
             return "the voters are " + voters + ", and elect a leader";
         }
     }

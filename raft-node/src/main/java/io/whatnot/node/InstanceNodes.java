@@ -1,6 +1,7 @@
 package io.whatnot.node;
 
 import io.whatnot.core.model.AuditRecord;
+import io.whatnot.core.wire.CurrentSecret;
 import io.whatnot.core.wire.TlsFiles;
 import io.whatnot.node.config.ConfigException;
 import io.whatnot.node.config.InstanceSettings;
@@ -23,6 +24,7 @@ final class InstanceNodes implements ElasticHost.Nodes {
     private final NodeConfig config;
     private final @Nullable Consumer<AuditRecord> audit;
     private final int levelMax;
+    private final @Nullable CurrentSecret secret;
     private final @Nullable TlsFiles tlsFiles;
     private final ElasticHost host;
     private volatile @Nullable WhatnotNode latest;
@@ -31,13 +33,18 @@ final class InstanceNodes implements ElasticHost.Nodes {
     /**
      * Checks the settings, and begins to listen for the other instances.
      *
+     * @param secret replaces that of the settings; null if none does
      * @throws IllegalArgumentException if a setting is invalid
      */
-    static InstanceNodes open(Map<String, String> settings, @Nullable Consumer<AuditRecord> audit, int levelMax)
+    static InstanceNodes open(
+            Map<String, String> settings,
+            @Nullable Consumer<AuditRecord> audit,
+            int levelMax,
+            @Nullable CurrentSecret secret)
             throws IOException {
         Path folder = TemporaryFolder.createIn(InstanceSettings.parentFolder(settings));
         try {
-            return new InstanceNodes(read(settings, folder), audit, levelMax);
+            return new InstanceNodes(read(settings, folder), audit, levelMax, secret);
         } catch (IOException | RuntimeException | Error e) {
             TemporaryFolder.delete(folder);
             throw e;
@@ -52,11 +59,14 @@ final class InstanceNodes implements ElasticHost.Nodes {
         }
     }
 
-    private InstanceNodes(NodeConfig config, @Nullable Consumer<AuditRecord> audit, int levelMax) throws IOException {
+    private InstanceNodes(
+            NodeConfig config, @Nullable Consumer<AuditRecord> audit, int levelMax, @Nullable CurrentSecret secret)
+            throws IOException {
         WhatnotNode.checkSurroundings(config);
         this.config = config;
         this.audit = audit;
         this.levelMax = levelMax;
+        this.secret = secret;
         this.tlsFiles = WhatnotNode.tlsFiles(config);
         ReplicaOptions options = new ReplicaOptions(
                 config.electionTimeoutMillis(),
@@ -72,7 +82,7 @@ final class InstanceNodes implements ElasticHost.Nodes {
                     config.cluster(),
                     config.self().client(),
                     config.listenRaft(),
-                    WhatnotNode.transport(config, tlsFiles),
+                    WhatnotNode.transport(config, tlsFiles, secret),
                     options,
                     config.data(),
                     this);
@@ -84,7 +94,7 @@ final class InstanceNodes implements ElasticHost.Nodes {
 
     @Override
     public Runnable start(NodeLog log, Seat.Owner owner) throws IOException {
-        WhatnotNode node = WhatnotNode.ofSeat(config, audit, levelMax, log, owner);
+        WhatnotNode node = WhatnotNode.ofSeat(config, audit, levelMax, log, secret, owner);
         latest = node;
         waitsFor = owner::waitsFor;
         return node::close;

@@ -8,6 +8,7 @@ import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Tracing;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.wire.CurrentSecret;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.core.wire.TlsFiles;
@@ -83,12 +84,16 @@ public final class WhatnotNode implements AutoCloseable {
         NodeLog open(NodeTransport transport) throws IOException;
     }
 
-    /** @param instance null unless this is the node of a seat */
+    /**
+     * @param secret replaces that of the configuration; null if none does
+     * @param instance null unless this is the node of a seat
+     */
     private WhatnotNode(
             NodeConfig config,
             @Nullable Consumer<AuditRecord> audit,
             int levelMax,
             LogOpener opener,
+            @Nullable CurrentSecret secret,
             Seat.@Nullable Owner instance)
             throws IOException {
         this.config = config;
@@ -100,7 +105,7 @@ public final class WhatnotNode implements AutoCloseable {
             if (tlsFiles != null) {
                 opened.push(tlsFiles::close);
             }
-            this.transport = transport(config, tlsFiles);
+            this.transport = transport(config, tlsFiles, secret);
             this.log = opener.open(transport);
             this.scheduler = log.loop().use();
             opened.push(scheduler::close);
@@ -217,6 +222,7 @@ public final class WhatnotNode implements AutoCloseable {
                     audit,
                     levelMax,
                     transport -> new RaftLog(raftOptions(config, levelMax, transport, ownsHeap), fatal),
+                    null,
                     null);
         } catch (IOException e) {
             throw Thread.currentThread().isInterrupted() ? interrupted(e) : e;
@@ -226,9 +232,14 @@ public final class WhatnotNode implements AutoCloseable {
 
     /** Starts the node of an elastic instance's seat. */
     static WhatnotNode ofSeat(
-            NodeConfig config, @Nullable Consumer<AuditRecord> audit, int levelMax, NodeLog log, Seat.Owner instance)
+            NodeConfig config,
+            @Nullable Consumer<AuditRecord> audit,
+            int levelMax,
+            NodeLog log,
+            @Nullable CurrentSecret secret,
+            Seat.Owner instance)
             throws IOException {
-        return new WhatnotNode(config, audit, levelMax, transport -> log, instance).started();
+        return new WhatnotNode(config, audit, levelMax, transport -> log, secret, instance).started();
     }
 
     private WhatnotNode started() throws IOException {
@@ -345,9 +356,10 @@ public final class WhatnotNode implements AutoCloseable {
     }
 
     /** How the connections of a node with that configuration are secured. */
-    static NodeTransport transport(NodeConfig config, @Nullable TlsFiles files) throws IOException {
+    static NodeTransport transport(NodeConfig config, @Nullable TlsFiles files, @Nullable CurrentSecret secret)
+            throws IOException {
         if (config.secret() != null) {
-            return NodeTransport.of(config.secret());
+            return NodeTransport.of(secret != null ? secret : new CurrentSecret(config.secret()));
         }
         NodeConfig.Tls tls = config.tls();
         return tls == null || files == null

@@ -38,7 +38,7 @@ public record ElasticProperties(
     }
 
     /**
-     * How the instances find each other. Set either kubernetes or dns, or define a bean of the type Peers.
+     * How the instances find each other. Set one of jdbc, kubernetes and dns, or define a bean of the type Peers.
      *
      * @param kubernetes The labels of the application's pods, such as app=shop.
      * @param port With kubernetes: the port of all instances. Default: 7400.
@@ -85,7 +85,7 @@ public record ElasticProperties(
             return trustAfter == null ? all : checked("peers.trust-after", () -> all.trustAfter(trustAfter));
         }
 
-        private static void requireWith(String option, @Nullable Object value, String kind, @Nullable String peers) {
+        static void requireWith(String option, @Nullable Object value, String kind, @Nullable String peers) {
             if (value != null && peers == null) {
                 throw new WrongPropertyException(
                         "whatnot.peers." + option + " is set, but works only with whatnot.peers." + kind,
@@ -155,7 +155,7 @@ public record ElasticProperties(
         }
     }
 
-    private static @Nullable String clean(@Nullable String value) {
+    static @Nullable String clean(@Nullable String value) {
         String clean = value == null ? "" : value.replace("\uFEFF", "").strip();
         if (clean.matches("\".*\"|'.*'")) {
             clean = clean.substring(1, clean.length() - 1).strip();

@@ -22,6 +22,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -30,7 +31,12 @@ import org.springframework.integration.support.locks.LockRegistry;
 
 /** Makes the beans that the application has not made itself. */
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
-@EnableConfigurationProperties({WhatnotProperties.class, ElasticProperties.class, CachedLeasesProperties.class})
+@EnableConfigurationProperties({
+    WhatnotProperties.class,
+    ElasticProperties.class,
+    JdbcProperties.class,
+    CachedLeasesProperties.class
+})
 public class WhatnotAutoConfiguration {
     /** For Spring. */
     public WhatnotAutoConfiguration() {}
@@ -41,6 +47,8 @@ public class WhatnotAutoConfiguration {
     NamespaceManager whatnot(
             WhatnotProperties properties,
             ElasticProperties elastic,
+            JdbcProperties jdbc,
+            ListableBeanFactory beans,
             CachedLeasesProperties cachedLeases,
             ObjectProvider<Peers> peersBean,
             Environment environment,
@@ -57,7 +65,8 @@ public class WhatnotAutoConfiguration {
         cachedLeases.applyTo(builder);
         Optional<Peers> peers = properties.isLocal()
                 ? Optional.empty()
-                : Optional.ofNullable(peersBean.getIfAvailable()).or(elastic.peers()::create);
+                : Optional.ofNullable(peersBean.getIfAvailable())
+                        .or(() -> jdbc.complete(elastic.peers().create(), beans));
         if (peers.isPresent() && ElasticProperties.isTrainingRun()) {
             return builder.local();
         }
@@ -70,6 +79,14 @@ public class WhatnotAutoConfiguration {
         }
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         return peers.isPresent() ? ElasticProperties.start(builder) : properties.connect(builder);
+    }
+
+    /** Flyway refuses a schema in which Whatnot has made its table, so the instance starts after the migrations. */
+    @Bean
+    @ConditionalOnProperty("whatnot.peers.jdbc")
+    @DependsOnDatabaseInitialization
+    JdbcProperties.Migrated whatnotAfterMigrations() {
+        return new JdbcProperties.Migrated();
     }
 
     /** An instance keeps data for the others, so it must start even if nothing in this application uses it yet. */

@@ -22,23 +22,33 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.sql.DataSource;
+import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.jdbc.init.DataSourceScriptDatabaseInitializer;
+import org.springframework.boot.sql.init.DatabaseInitializationSettings;
+import org.springframework.boot.sql.init.dependency.DatabaseInitializationDependencyConfigurer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /** An application whose instances are the cluster. */
 @Timeout(120)
@@ -59,6 +69,11 @@ final class ElasticPropertiesTest {
             peers.dns=localhost:7400 address=shop                    | whatnot.address can't be used
             peers.dns=localhost:7400 address=127.0.0.1:1 secret=open | the secret
             peers.dns=localhost:7400 address=127.0.0.1:1 settings.leaveMillis=soon | setting leaveMillis is "soon"
+            peers.jdbc=true                                          | the application has no DataSource
+            peers.jdbc=true peers.dns=localhost:7400                 | whatnot.peers.jdbc is set, and so is
+            peers.dns=localhost:7400 peers.fence-after=30s           | works only with whatnot.peers.jdbc or
+            peers.kubernetes=app=shop peers.fence-after=1s           | whatnot.peers.fence-after can't be used
+            peers.dns=localhost:7400 peers.table=peers               | works only with whatnot.peers.jdbc
             endpoints=127.0.0.1:1 secret=open                        | whatnot.secret can't be used
             """)
     void aWrongPropertyIsNamed(String properties, String problem) {
@@ -67,6 +82,43 @@ final class ElasticPropertiesTest {
                 .run(context -> assertThat(context.getStartupFailure())
                         .hasStackTraceContaining(WrongPropertyException.class.getName())
                         .hasStackTraceContaining(problem));
+    }
+
+    @Test
+    void anInstanceUsesTheDataSourceAfterItsMigrations() {
+        JdbcDataSource database = new JdbcDataSource();
+        database.setURL("jdbc:h2:mem:migrated;DB_CLOSE_DELAY=-1");
+        List<Boolean> hadManager = new ArrayList<>();
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(WhatnotAutoConfiguration.class, Migrations.class))
+                .withPropertyValues("whatnot.cluster=shop", "whatnot.peers.jdbc=true", "whatnot.peers.host=127.0.0.1")
+                .withBean(DataSource.class, () -> database)
+                .withInitializer(context -> context.getBeanFactory().addBeanPostProcessor(new BeanPostProcessor() {
+                    @Override
+                    public Object postProcessAfterInitialization(Object bean, String name) {
+                        if (bean instanceof DataSourceScriptDatabaseInitializer) {
+                            hadManager.add(context.getBeanFactory().containsSingleton("whatnot"));
+                        }
+                        return bean;
+                    }
+                }))
+                .run(context -> {
+                    context.getBean(NamespaceManager.class).namespace("shop").put("/x", Value.of("1"));
+                    assertThat(new JdbcTemplate(database).queryForList("select name from whatnot_peers", String.class))
+                            .contains("record", "secret");
+                });
+
+        assertThat(hadManager).containsExactly(false);
+    }
+
+    /** Like Boot's configuration of Flyway, it comes after Whatnot's. */
+    @AutoConfiguration(after = WhatnotAutoConfiguration.class)
+    @Import(DatabaseInitializationDependencyConfigurer.class)
+    static class Migrations {
+        @Bean
+        DataSourceScriptDatabaseInitializer migrations(DataSource database) {
+            return new DataSourceScriptDatabaseInitializer(database, new DatabaseInitializationSettings());
+        }
     }
 
     @Test

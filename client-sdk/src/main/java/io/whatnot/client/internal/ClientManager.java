@@ -181,6 +181,10 @@ public final class ClientManager implements NamespaceManager {
 
     @Override
     public Health health() {
+        Optional<String> pause = ofOwnNode(Condition::pause);
+        if (pause.isPresent()) {
+            return new Health(pause);
+        }
         String waiting = context.start().waitsFor();
         return new Health(lock.get(() -> Optional.ofNullable(keeper.problem())
                 .map(problem ->

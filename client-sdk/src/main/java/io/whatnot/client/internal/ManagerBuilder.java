@@ -27,6 +27,7 @@ import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.model.Tracing;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.time.SystemScheduler;
+import io.whatnot.core.wire.CurrentSecret;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.Leftovers;
 import io.whatnot.core.wire.ThisProcess;
@@ -238,12 +239,12 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
                 .map(Endpoints::checked)
                 .distinct()
                 .toList();
-        return connect(false, options(list, onRecovered), namespace -> {}, () -> {});
+        ClientOptions options = options(list, onRecovered);
+        return connect(new NettyChannels(checkedTls(), cluster, false), options, namespace -> {}, () -> {});
     }
 
     private ClientManager connect(
-            boolean isElastic, ClientOptions options, Consumer<String> onNamespace, Runnable release) {
-        NettyChannels channels = new NettyChannels(checkedTls(), cluster, isElastic);
+            NettyChannels channels, ClientOptions options, Consumer<String> onNamespace, Runnable release) {
         return build(options, channels.wire(tokens()), onNamespace, () -> {
             channels.close();
             release.run();
@@ -256,7 +257,8 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
         if (tls == null) {
             tls = plan.clientTls();
         }
-        OwnNode node = new OwnNode(loggers.apply(OwnNode.class), plan, daemonFactory("whatnot-node-")::newThread);
+        OwnNode node = new OwnNode(
+                loggers.apply(OwnNode.class), plan, daemonFactory("whatnot-node-")::newThread, new SecureRandom());
         DeclaredState declared = new DeclaredState(
                 loggers.apply(DeclaredState.class),
                 clusterOptions.declared(),
@@ -291,7 +293,10 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     }
 
     private ClientManager connect(OwnNode node, ClientOptions options, Consumer<String> onNamespace, Runnable release) {
-        ClientManager manager = connect(node.isElastic(), options, onNamespace, release);
+        CurrentSecret secret = node.secret();
+        NettyChannels channels =
+                secret != null ? new NettyChannels(secret) : new NettyChannels(checkedTls(), cluster, node.isElastic());
+        ClientManager manager = connect(channels, options, onNamespace, release);
         if (node.isElastic()) {
             manager.followOwnInstance(node.foundingMillis(), node::waitsFor, node::status);
         }

@@ -34,6 +34,7 @@ public interface ElasticNode extends EmbeddedNode {
      * @param failure why its node does not work now; empty if it does
      * @param damage why only a restart can mend the process; empty if it needs none
      * @param copies how many instances have the current data. Without a leader, only its own copy counts
+     * @param pause why its cluster's leader does not serve, because of the fence; empty if there is no such reason
      */
-    record Condition(String unready, String failure, String damage, int copies) {}
+    record Condition(String unready, String failure, String damage, int copies, String pause) {}
 }

@@ -97,6 +97,10 @@ final class NodeView implements KeyService.Node {
         if (!knowsLeader && !waitsFor.isEmpty()) {
             return Optional.of(waitsFor);
         }
+        String fenced = log.whyLeaderIsFenced();
+        if (!fenced.isEmpty()) {
+            return Optional.of(fenced);
+        }
         if (knowsLeader && !log.hasReplica()) {
             return Optional.empty();
         }

@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * The platform that runs the instances of a service, as one instance sees it. It lists the instances. If it can, it also
  * proves that a process has ended, and keeps a small record. With both, a cluster begins and outlives the crash of a
- * majority without an operator. Applications use or implement {@code Peers}, which extends this interface.
+ * majority without an operator. A {@linkplain #fencedAfter fence} can take the place of the proofs. Applications use or implement {@code Peers}, which extends this interface.
  *
  * <p>A wrong list only causes delays, unless {@link #trustedAfter} is set. A wrong proof can cause two clusters, and so
  * can a record that is lost.
@@ -75,6 +75,16 @@ public interface Platform {
      * Without that, only an operator can found a cluster, or let it go on without a majority. Does not block.
      */
     default Optional<Duration> trustedAfter() {
+        return Optional.empty();
+    }
+
+    /**
+     * For a platform with a record: the time of the fence, from 5 seconds to 10 minutes. The leader then renews the record,
+     * and serves only for this time after each renewal. When the record has stood still for longer, other instances go on
+     * without the leader. So the cluster needs neither proofs nor an operator, but it pauses while the record is out of
+     * reach for longer than this time. Does not block.
+     */
+    default Optional<Duration> fencedAfter() {
         return Optional.empty();
     }
 

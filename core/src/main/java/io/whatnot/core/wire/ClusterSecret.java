@@ -2,8 +2,6 @@ package io.whatnot.core.wire;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.ServerCredentials;
-import io.grpc.TlsChannelCredentials;
-import io.grpc.TlsServerCredentials;
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -14,7 +12,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
-import javax.net.ssl.KeyManager;
 
 /**
  * All that the instances and clients of a cluster need for TLS: a key with a self-signed certificate that names the
@@ -122,19 +119,12 @@ public final class ClusterSecret {
 
     /** The credentials of both ports of a node. They refuse a peer without the secret. */
     public ServerCredentials forPeers() {
-        return TlsServerCredentials.newBuilder()
-                .keyManager(identity())
-                .trustManager(new SecretTrust(cluster, content.certificates()))
-                .clientAuth(TlsServerCredentials.ClientAuth.REQUIRE)
-                .build();
+        return new CurrentSecret(this).forPeers();
     }
 
     /** The credentials for connections to nodes with the secret, whatever their host. */
     public ChannelCredentials toNodes() {
-        return TlsChannelCredentials.newBuilder()
-                .keyManager(identity())
-                .trustManager(new SecretTrust(cluster, content.certificates()))
-                .build();
+        return new CurrentSecret(this).toNodes();
     }
 
     /** When the certificate that this process shows expires, in milliseconds since 1970. */
@@ -189,11 +179,13 @@ public final class ClusterSecret {
                 + certificate.getNotAfter().toInstant();
     }
 
-    private KeyManager identity() {
-        AdvancedTlsX509KeyManager manager = new AdvancedTlsX509KeyManager();
-        manager.updateIdentityCredentials(
+    List<X509Certificate> certificates() {
+        return content.certificates();
+    }
+
+    void showBy(AdvancedTlsX509KeyManager identity) {
+        identity.updateIdentityCredentials(
                 new X509Certificate[] {own}, content.keys().get(0));
-        return manager;
     }
 
     private static X509Certificate certificateOf(PrivateKey key, SecretText content, String name) {

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -21,11 +22,11 @@ final class SecretTrust extends X509ExtendedTrustManager {
     private static final int FINGERPRINT_BYTES = 4;
 
     private final String cluster;
-    private final List<X509Certificate> accepted;
+    private final Supplier<List<X509Certificate>> current;
 
-    SecretTrust(String cluster, List<X509Certificate> accepted) {
+    SecretTrust(String cluster, Supplier<List<X509Certificate>> current) {
         this.cluster = cluster;
-        this.accepted = accepted;
+        this.current = current;
     }
 
     /** The start of the SHA-256 fingerprint. It tells secrets apart, and reveals nothing: each handshake shows the certificate. */
@@ -40,6 +41,7 @@ final class SecretTrust extends X509ExtendedTrustManager {
 
     private void check(X509Certificate[] chain) throws CertificateException {
         X509Certificate shown = chain[0];
+        List<X509Certificate> accepted = current.get();
         if (!accepted.contains(shown)) {
             boolean isOfThisCluster = TlsFiles.isNode(shown, cluster);
             throw new WrongSecretException(

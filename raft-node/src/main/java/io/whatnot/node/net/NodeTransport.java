@@ -6,7 +6,7 @@ import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerCredentials;
 import io.grpc.TlsServerCredentials;
 import io.netty.handler.ssl.SslContextBuilder;
-import io.whatnot.core.wire.ClusterSecret;
+import io.whatnot.core.wire.CurrentSecret;
 import io.whatnot.core.wire.TlsFiles;
 import java.io.IOException;
 
@@ -25,7 +25,7 @@ public record NodeTransport(ServerCredentials forClients, ServerCredentials forN
             InsecureChannelCredentials.create());
 
     /** Creates a TLS transport that accepts only nodes and clients with the secret. */
-    public static NodeTransport of(ClusterSecret secret) {
+    public static NodeTransport of(CurrentSecret secret) {
         return new NodeTransport(secret.forPeers(), secret.forPeers(), secret.toNodes());
     }
 

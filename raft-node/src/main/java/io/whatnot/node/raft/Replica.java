@@ -296,7 +296,11 @@ public final class Replica implements AutoCloseable {
         return new ReplicatedLog.ReadIndexCallback() {
             @Override
             public void caughtUp() {
-                if (!(led || running.isLeader()) || rules.trustsReadIndex(running)) {
+                boolean leads = led || running.isLeader();
+                String fenced = leads ? rules.whyFenced() : "";
+                if (!fenced.isEmpty()) {
+                    callback.failed(fenced);
+                } else if (!leads || rules.trustsReadIndex(running)) {
                     callback.caughtUp();
                 } else if (triesLeft > 1) {
                     port.scheduler().schedule(READ_PAUSE_MILLIS, () -> readIndex(callback, triesLeft - 1));
@@ -314,7 +318,7 @@ public final class Replica implements AutoCloseable {
 
     private boolean answersReadIndexes() {
         Node running = node;
-        return serves() && (running == null || rules.trustsReadIndex(running));
+        return serves() && rules.whyFenced().isEmpty() && (running == null || rules.trustsReadIndex(running));
     }
 
     /**

@@ -54,6 +54,11 @@ public interface ReplicaRules extends Voter, VoteInterceptor {
         return false;
     }
 
+    /** See {@link ReplicatedLog#whyFenced}. */
+    default String whyFenced() {
+        return "";
+    }
+
     /** Whether a read index holds that JRaft has just confirmed on this leader. */
     default boolean trustsReadIndex(Node leader) {
         return true;

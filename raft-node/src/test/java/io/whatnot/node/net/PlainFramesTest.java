@@ -22,6 +22,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.ReferenceCountUtil;
 import io.whatnot.core.wire.ClusterSecret;
+import io.whatnot.core.wire.CurrentSecret;
 import io.whatnot.core.wire.FrameListener;
 import io.whatnot.core.wire.FrameStream;
 import io.whatnot.core.wire.GrpcStreams;
@@ -236,7 +237,7 @@ final class PlainFramesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void messagesKeepTheirOrderAndThenPassGrpcBy(boolean tls) throws Exception {
-        serve(tls ? NodeTransport.of(ClusterSecret.create("test")) : NodeTransport.PLAIN_TEXT);
+        serve(tls ? NodeTransport.of(new CurrentSecret(ClusterSecret.create("test"))) : NodeTransport.PLAIN_TEXT);
         ManagedChannel channel = channel();
 
         for (int stream = 0; stream < 5; stream++) {
@@ -415,7 +416,7 @@ final class PlainFramesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void onlyAConnectionForEntriesMovesToTheLoopOfTheLog(boolean tls) throws Exception {
-        serve(tls ? NodeTransport.of(ClusterSecret.create("test")) : NodeTransport.PLAIN_TEXT);
+        serve(tls ? NodeTransport.of(new CurrentSecret(ClusterSecret.create("test"))) : NodeTransport.PLAIN_TEXT);
 
         new Client(channel()).echoes();
         new Client(closedLater(PeerChannels.open("127.0.0.1:" + port, credentials, clientLoop))).echoes();

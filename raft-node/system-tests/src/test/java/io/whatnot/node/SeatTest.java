@@ -79,6 +79,7 @@ final class SeatTest {
         final String endpoint;
         final InstanceNodes nodes;
         final Host host;
+        volatile String whyFenced = "";
         volatile String waitsFor = "";
         MemberId id;
         Seat seat;
@@ -90,11 +91,21 @@ final class SeatTest {
         Place(String endpoint) throws IOException {
             this.endpoint = endpoint;
             settings.putAll(Map.of("endpoint", endpoint, "data", folder.toString()));
-            nodes = InstanceNodes.open(settings, null, FeatureLevel.NEWEST);
+            nodes = InstanceNodes.open(settings, null, FeatureLevel.NEWEST, null);
             host = nodes.host();
             id = new MemberId(endpoint, ++numbers);
             seat = host.open(id, this);
             opened.push(this);
+        }
+
+        @Override
+        public String whyFenced() {
+            return whyFenced;
+        }
+
+        @Override
+        public String pause() {
+            return "";
         }
 
         @Override

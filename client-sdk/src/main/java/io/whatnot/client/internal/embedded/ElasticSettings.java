@@ -43,6 +43,19 @@ final class ElasticSettings {
         return settings;
     }
 
+    /** Whether the user leaves TLS open, in settings that have their defaults. */
+    static boolean saysNothingOfTls(Map<String, String> settings) {
+        return !settings.containsKey(SECRET)
+                && !settings.containsKey("tls.certificate")
+                && !settings.getOrDefault(INSECURE, "").strip().equalsIgnoreCase("true");
+    }
+
+    /** Whether the platform finds the endpoint, because the user names none. */
+    static boolean saysNothingOfAddress(Map<String, String> given, Map<String, String> environment) {
+        return !given.containsKey(ENDPOINT)
+                && variable(environment, "WHATNOT_ADDRESS").isEmpty();
+    }
+
     private static String endpoint(Map<String, String> given, Peers peers, Map<String, String> environment) {
         String inCode = given.get(ENDPOINT);
         if (inCode != null) {

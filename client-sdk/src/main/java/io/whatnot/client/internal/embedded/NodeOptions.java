@@ -88,7 +88,8 @@ public final class NodeOptions {
         }
         if (peers != null) {
             requireOnlyPeers(cluster);
-            return new Plan(ElasticSettings.complete(all, peers, environment), peers, List.of(), audit);
+            boolean hasFreeAddress = ElasticSettings.saysNothingOfAddress(all, environment);
+            return new Plan(ElasticSettings.complete(all, peers, environment), peers, hasFreeAddress, List.of(), audit);
         }
         if (raft == null) {
             throw new IllegalStateException("build() starts a node in this process, and needs withRaft(...) or"
@@ -102,7 +103,7 @@ public final class NodeOptions {
         if (!seeds.isEmpty()) {
             all.put("gossip.seeds", seeds.stream().map(Raft::forNodes).collect(Collectors.joining(",")));
         }
-        return new Plan(all, null, seeds, audit);
+        return new Plan(all, null, false, seeds, audit);
     }
 
     private void requireOnlyPeers(String cluster) {
@@ -123,11 +124,13 @@ public final class NodeOptions {
      *
      * @param settings named as in a node's configuration file
      * @param peers null unless the node is elastic
+     * @param hasFreeAddress whether the peers have chosen the endpoint in the settings
      * @param seeds the endpoints of other instances, for the client
      */
     public record Plan(
             Map<String, String> settings,
             @Nullable Peers peers,
+            boolean hasFreeAddress,
             List<String> seeds,
             @Nullable Consumer<AuditRecord> audit) {
         /** How the manager secures its connections, unless the application says it; null if the node has no TLS. */

@@ -1,6 +1,8 @@
 package io.whatnot.client.internal.embedded;
 
 import io.whatnot.client.Peers;
+import io.whatnot.client.internal.peers.JdbcDirectory;
+import io.whatnot.client.internal.peers.JdbcPeers;
 import io.whatnot.client.internal.wire.InProcessWire;
 import io.whatnot.core.embedded.ElasticNode;
 import io.whatnot.core.embedded.ElasticNode.Condition;
@@ -9,6 +11,7 @@ import io.whatnot.core.embedded.NodeStarter;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.rules.TtlBounds;
+import io.whatnot.core.wire.CurrentSecret;
 import io.whatnot.core.wire.Wire;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,7 +20,9 @@ import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -28,6 +33,7 @@ import org.slf4j.Logger;
  */
 public final class OwnNode implements AutoCloseable {
     private final EmbeddedNode node;
+    private final @Nullable JdbcDirectory directory;
     private final List<String> seeds;
     private final CompletableFuture<Void> closing = new CompletableFuture<>();
     private final CompletableFuture<Void> closed;
@@ -43,7 +49,7 @@ public final class OwnNode implements AutoCloseable {
      * @throws IllegalStateException if the class path has no {@link NodeStarter}
      * @throws UncheckedIOException if its folder or its addresses can't be used
      */
-    public OwnNode(Logger log, NodeOptions.Plan plan, Function<Runnable, Thread> threads) {
+    public OwnNode(Logger log, NodeOptions.Plan plan, Function<Runnable, Thread> threads, RandomGenerator random) {
         Peers peers = plan.peers();
         NodeStarter starter = starter(peers != null);
         this.foundingMillis = peers == null
@@ -53,20 +59,28 @@ public final class OwnNode implements AutoCloseable {
                         .orElse(0L);
         CompletableFuture<Void> failed = new CompletableFuture<>();
         try {
-            this.node = peers != null
-                    ? starter.startElastic(plan.settings(), peers, plan.audit())
-                    : starter.start(plan.settings(), plan.audit(), why -> {
-                        log.error(
-                                "the node in this process has stopped: {}. The client continues with the other nodes",
-                                why);
-                        failure = "its node has stopped: " + why;
-                        failed.complete(null);
-                    });
+            if (peers instanceof JdbcPeers jdbc) {
+                DatabaseStart started = DatabaseStart.of(
+                        starter, plan, jdbc, task -> threads.apply(task).start(), random);
+                this.node = started.node();
+                this.directory = started.directory();
+            } else {
+                this.node = peers != null
+                        ? starter.startElastic(plan.settings(), peers, plan.audit())
+                        : starter.start(plan.settings(), plan.audit(), why -> {
+                            log.error(
+                                    "the node in this process has stopped: {}. The client continues with the other nodes",
+                                    why);
+                            failure = "its node has stopped: " + why;
+                            failed.complete(null);
+                        });
+                this.directory = null;
+            }
         } catch (IOException e) {
             throw new UncheckedIOException("the node can't start: " + e.getMessage(), e);
         }
         this.seeds = plan.seeds();
-        this.closed = closing.thenRun(node::close);
+        this.closed = closing.thenRun(this::stop);
         failed.thenRunAsync(this::close, task -> threads.apply(task).start());
         if (node instanceof ElasticNode elastic) {
             ShutdownHook hook = new ShutdownHook(threads.apply(() -> leave(elastic)));
@@ -94,6 +108,21 @@ public final class OwnNode implements AutoCloseable {
         } else {
             elastic.leave();
         }
+    }
+
+    private void stop() {
+        try {
+            node.close();
+        } finally {
+            if (directory != null) {
+                directory.close();
+            }
+        }
+    }
+
+    /** The secret that the node takes from its database; null if it takes none. */
+    public @Nullable CurrentSecret secret() {
+        return directory == null ? null : directory.secret();
     }
 
     public boolean isElastic() {
@@ -132,7 +161,7 @@ public final class OwnNode implements AutoCloseable {
             hasCaughtUp = true;
         }
         String unready = failed.isEmpty() ? "its node has not caught up with the other nodes yet" : failed;
-        return new Condition(hasCaughtUp ? "" : unready, failed, failed, 0);
+        return new Condition(hasCaughtUp ? "" : unready, failed, failed, 0, "");
     }
 
     /** See {@link ElasticNode#sessionIs}. */

@@ -1,10 +1,12 @@
 package io.whatnot.client.internal.peers;
 
+import io.whatnot.core.embedded.FenceTime;
 import io.whatnot.core.input.Secrets;
 import io.whatnot.core.wire.Endpoints;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -31,24 +33,34 @@ final class KubernetesOptions {
 
     private final Map<String, String> variables;
     private final int port;
+    private final Optional<Duration> fence;
 
     KubernetesOptions(Map<String, String> variables) {
-        this(variables, PORT_NOT_SET);
+        this(variables, PORT_NOT_SET, Optional.empty());
     }
 
-    private KubernetesOptions(Map<String, String> variables, int port) {
+    private KubernetesOptions(Map<String, String> variables, int port, Optional<Duration> fence) {
         this.variables = Map.copyOf(variables);
         this.port = port;
+        this.fence = fence;
     }
 
     KubernetesOptions with(String variable, String value) {
         Map<String, String> changed = new HashMap<>(variables);
         changed.put(variable, value);
-        return new KubernetesOptions(changed, port);
+        return new KubernetesOptions(changed, port, fence);
     }
 
     KubernetesOptions withPort(int port) {
-        return new KubernetesOptions(variables, Instances.checkedPort(port));
+        return new KubernetesOptions(variables, Instances.checkedPort(port), fence);
+    }
+
+    KubernetesOptions withFence(Duration time) {
+        return new KubernetesOptions(variables, port, Optional.of(FenceTime.checked(time)));
+    }
+
+    Optional<Duration> fence() {
+        return fence;
     }
 
     int port() {

@@ -105,6 +105,16 @@ public final class KubernetesPeers implements Peers.Kubernetes {
                 KubernetesOptions.checkedUrl("apiServer", url).toString());
     }
 
+    @Override
+    public Peers.Kubernetes fenceAfter(Duration time) {
+        return new KubernetesPeers(selector, options.withFence(time), surroundings);
+    }
+
+    @Override
+    public Optional<Duration> fencedAfter() {
+        return options.fence();
+    }
+
     private Peers.Kubernetes with(String variable, String value) {
         return new KubernetesPeers(selector, options.with(variable, value), surroundings);
     }

@@ -11,6 +11,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.internal.ThreadExecutorMap;
 import io.whatnot.client.Tls;
 import io.whatnot.core.wire.ClusterSecret;
+import io.whatnot.core.wire.CurrentSecret;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.core.wire.Leftovers;
@@ -72,6 +73,13 @@ public final class NettyChannels implements AutoCloseable {
         } catch (IOException e) {
             throw new IllegalArgumentException("TLS can't be used: " + e.getMessage(), e);
         }
+        this.loops = Leftovers.withoutThreadLocals(SharedEventLoops.OF_PROCESS::acquire);
+    }
+
+    /** Creates an instance whose channels use what this secret is when they connect. */
+    public NettyChannels(CurrentSecret secret) {
+        this.files = null;
+        this.credentials = secret.toNodes();
         this.loops = Leftovers.withoutThreadLocals(SharedEventLoops.OF_PROCESS::acquire);
     }
 

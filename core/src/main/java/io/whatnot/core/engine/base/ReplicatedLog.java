@@ -70,6 +70,19 @@ public interface ReplicatedLog extends AutoCloseable {
         return "";
     }
 
+    /**
+     * Why this node must not serve as the leader now, because other nodes may have gone on without it; empty if it may.
+     * The answer depends on the clock, so ask after a request has arrived. Never blocks.
+     */
+    default String whyFenced() {
+        return "";
+    }
+
+    /** What the leader has last said of {@link #whyFenced}. It is only for reports. */
+    default String whyLeaderIsFenced() {
+        return "";
+    }
+
     /** The term as far as this node knows; 1 for a log without elections. */
     default long term() {
         return 1;

@@ -34,7 +34,10 @@ public final class LeaderTerm {
         this.node = node;
         this.loop = loop;
         this.listener = listener;
-        this.clock = new ClusterClock(node.scheduler(), node.electionTimeoutMillis());
+        this.clock = new ClusterClock(
+                node.scheduler(),
+                node.electionTimeoutMillis(),
+                () -> !node.log().whyFenced().isEmpty());
         this.proposer = new Proposer(loop.term(), node.log(), clock, node.scheduler());
         this.ticker = new ClusterTicker(loop, clock, proposer, RecoveryProgress.nextTickMillis(node.state()));
         this.levels = new FeatureLevelCoordinator(node, loop, proposer);

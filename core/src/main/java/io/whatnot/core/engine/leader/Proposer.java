@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Nagle's algorithm (RFC 896), a second entry starts only if it is full, or if the first one is slow. {@link Linger} can delay
  * an entry for a moment, so that busy clients share it.
  *
- * <p>Priority requests (heartbeats, releases, cancels, closes) go first and are never refused. Other requests are
+ * <p>Priority requests (heartbeats, releases, cancels, closes) go first, and only the fence refuses them. Other requests are
  * refused when the queue is full. Sessions take turns, so a busy session does not delay the others.
  */
 public final class Proposer {
@@ -104,6 +104,11 @@ public final class Proposer {
      * each; the requests of one session stay in order.
      */
     void submit(DecodedRequest request, boolean isPriority, Answer.Sink sink) {
+        String fenced = log.whyFenced();
+        if (!fenced.isEmpty()) {
+            sink.answer(Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, fenced));
+            return;
+        }
         if (!isPriority && (waiting.get() >= WAITING_MAX || waitingBytes.get() >= WAITING_BYTES_MAX)) {
             sink.answer(Answer.tryLater("the leader has " + waiting.get() + " requests waiting; try again later", 50));
             return;

@@ -10,7 +10,8 @@ class ClusterClockTest {
     private static final long ELECTION_TIMEOUT = 500;
 
     private final VirtualScheduler scheduler = new VirtualScheduler();
-    private final ClusterClock clock = new ClusterClock(scheduler, ELECTION_TIMEOUT);
+    private boolean isFenced;
+    private final ClusterClock clock = new ClusterClock(scheduler, ELECTION_TIMEOUT, () -> isFenced);
 
     @Test
     void itStartsAtTheTimeOfTheLastAppliedEntry() {
@@ -25,6 +26,17 @@ class ClusterClockTest {
         assertThat(clock.now()).isEqualTo(7_040);
         scheduler.stall(3);
         assertThat(clock.now()).isEqualTo(7_043);
+    }
+
+    @Test
+    void itStandsStillBehindTheFence() {
+        clock.start(7_000);
+        isFenced = true;
+        scheduler.stall(40);
+        assertThat(clock.now()).isEqualTo(7_000);
+        isFenced = false;
+        scheduler.stall(3);
+        assertThat(clock.now()).isEqualTo(7_003);
     }
 
     @Test

@@ -14,7 +14,7 @@ class ClusterTickerTest {
     private static final long NEVER = Long.MAX_VALUE;
 
     private final VirtualScheduler scheduler = new VirtualScheduler();
-    private final ClusterClock clock = new ClusterClock(scheduler, 500);
+    private final ClusterClock clock = new ClusterClock(scheduler, 500, () -> false);
     private final ScriptedLog log = new ScriptedLog();
     private final Proposer proposer = new Proposer(1, log, clock, scheduler);
     private final TermLoop loop = new TermLoop(1, new SerialExecutor(Runnable::run), scheduler);

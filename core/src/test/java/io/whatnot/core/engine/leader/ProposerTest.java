@@ -31,7 +31,7 @@ class ProposerTest {
     private static final long SENDER = 7;
 
     private final VirtualScheduler scheduler = new VirtualScheduler();
-    private final ClusterClock clock = new ClusterClock(scheduler, 500);
+    private final ClusterClock clock = new ClusterClock(scheduler, 500, () -> false);
     private final ScriptedLog log = new ScriptedLog();
     private Proposer proposer = new Proposer(1, log, clock, scheduler);
     private final Sinks sinks = new Sinks();

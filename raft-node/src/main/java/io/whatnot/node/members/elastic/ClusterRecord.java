@@ -34,6 +34,16 @@ record ClusterRecord(
         return term == 0 && voters.size() == 1 && voters.get(0).id().equals(id);
     }
 
+    /**
+     * No leader of its generation serves for longer than this after this version was written, unless it writes another. 0
+     * if there is no such time, because a voter has no fence. An older release drops the voters' times when it writes.
+     */
+    long fenceMillis() {
+        return voters.stream().anyMatch(voter -> voter.fenceMillis() == 0)
+                ? 0
+                : voters.stream().mapToLong(MemberProcess::fenceMillis).max().orElse(0);
+    }
+
     /** The record of a generation whose last voter has stopped. A write that is still on its way can't follow it. */
     ClusterRecord ended(boolean hasHolders) {
         return new ClusterRecord(

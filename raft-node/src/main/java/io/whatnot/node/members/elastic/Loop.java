@@ -83,10 +83,15 @@ final class Loop implements Executor {
 
     /** The text of a failure, without the wrappers of futures. */
     static String reason(Throwable failure) {
+        Throwable cause = cause(failure);
+        return Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+    }
+
+    static Throwable cause(Throwable failure) {
         Throwable cause = failure;
         while (cause instanceof CompletionException && cause.getCause() != null) {
             cause = cause.getCause();
         }
-        return Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+        return cause;
     }
 }

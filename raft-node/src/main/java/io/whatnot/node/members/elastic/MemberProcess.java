@@ -7,8 +7,18 @@ import io.whatnot.node.members.elastic.seat.MemberId;
  * A member, and the process that has its id.
  *
  * @param processId random; stays when the process draws a new id
+ * @param fenceMillis the time of its {@link Fence}; 0 if it has none
  */
-record MemberProcess(MemberId id, long processId, Platform.Identity identity) {
+record MemberProcess(MemberId id, long processId, Platform.Identity identity, long fenceMillis) {
+    /** A member that has not described its process. */
+    static MemberProcess unknown(MemberId id) {
+        return new MemberProcess(id, 0, Platform.Identity.UNKNOWN, 0);
+    }
+
+    boolean isKnown() {
+        return !equals(unknown(id));
+    }
+
     /** Whether this member is gone for ever, given that another one answers at its endpoint. */
     boolean isSucceededBy(MemberProcess other) {
         return !id.equals(other.id)

@@ -116,6 +116,7 @@ final class Messages {
                 .setEvidence(process.identity().evidence())
                 .setMachine(process.identity().machine())
                 .setZone(process.identity().zone())
+                .setFenceMillis(process.fenceMillis())
                 .build();
     }
 
@@ -124,7 +125,8 @@ final class Messages {
                 read(message.getMember()),
                 message.getProcess(),
                 new Platform.Identity(
-                        message.getSandbox(), message.getEvidence(), message.getMachine(), message.getZone()));
+                        message.getSandbox(), message.getEvidence(), message.getMachine(), message.getZone()),
+                message.getFenceMillis());
     }
 
     static RaftGeneration of(Generation generation) {

@@ -1,5 +1,6 @@
 package io.whatnot.node.members.elastic;
 
+import io.whatnot.core.embedded.Directory;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.node.members.elastic.seat.InstanceCalls;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -41,8 +43,15 @@ final class OtherInstances {
         this.calls = calls;
     }
 
-    /** An instance's response. */
-    record Answer(Report report, boolean isDone, Verdict verdict, long againMillis, int copies) {}
+    /** An instance's response; elastic.proto explains the fields. */
+    record Answer(
+            Report report,
+            boolean isDone,
+            Verdict verdict,
+            long againMillis,
+            int copies,
+            OptionalLong renewalAgeMillis,
+            String pause) {}
 
     /** The answers of several instances, and why the rest gave none; both by endpoint. */
     record Answers(Map<String, Answer> answers, Map<String, Absence> problems) {
@@ -59,6 +68,19 @@ final class OtherInstances {
                         .map(endpoint -> Endpoints.checked(String.valueOf(endpoint)))
                         .limit(LISTED_MAX)
                         .collect(Collectors.toCollection(TreeSet::new)));
+    }
+
+    /** Whether the instances keep the list themselves. */
+    boolean hasDirectory() {
+        return platform instanceof Directory;
+    }
+
+    /** Only with a directory. */
+    CompletableFuture<?> unlist(Collection<String> endpoints) {
+        return loop.platform("remove", () -> {
+            ((Directory) platform).remove(endpoints);
+            return endpoints;
+        });
     }
 
     Optional<Duration> trustedAfter() {
@@ -97,7 +119,11 @@ final class OtherInstances {
                         response.getDone(),
                         response.getVerdict(),
                         response.getAgainMillis(),
-                        response.getCopies())));
+                        response.getCopies(),
+                        response.hasRenewalAgeMillis()
+                                ? OptionalLong.of(response.getRenewalAgeMillis())
+                                : OptionalLong.empty(),
+                        response.getPause())));
     }
 
     /** Asks for reports, and passes each to the listener when it arrives. */

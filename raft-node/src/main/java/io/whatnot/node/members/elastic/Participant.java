@@ -68,11 +68,12 @@ final class Participant {
         this.platform = platform;
         this.calls = host.calls();
         String service = Objects.requireNonNull(platform.service(), "Peers.service() must not return null");
-        this.self = new ThisInstance(loop, host, Owner::new, random, service, endpoint, levelMax);
         this.others = new OtherInstances(loop, platform, calls);
         this.records = platform.recordOf(cluster)
                 .map(store -> new Records(loop, store))
                 .orElse(null);
+        Fence fence = new Fence(loop, platform, records != null);
+        this.self = new ThisInstance(loop, host, fence, Owner::new, random, service, endpoint, levelMax);
         Duration trustedAfter = platform.trustedAfter().orElse(null);
         this.takeovers = () -> new Takeover(loop, self, others, records, trustedAfter, random);
         this.waiting = new Trouble(loop, problem -> LOG.warn("Waiting for cluster \"{}\": {}.", cluster, problem));
@@ -288,10 +289,20 @@ final class Participant {
 
         @Override
         public String waitsFor() {
-            String problem = waiting.text();
+            String problem = waiting.text().isEmpty() ? pause() : waiting.text();
             return problem.isEmpty() || anonymous.text().isEmpty()
                     ? problem
                     : problem + ". This instance can't vote until its platform has described it: " + anonymous.text();
+        }
+
+        @Override
+        public String whyFenced() {
+            return self.fence().whyClosed();
+        }
+
+        @Override
+        public String pause() {
+            return vitals.condition().pause();
         }
 
         @Override

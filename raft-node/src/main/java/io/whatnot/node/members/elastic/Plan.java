@@ -108,6 +108,16 @@ final class Plan {
                         times != null ? "this instance is leaving" : "this instance is short of memory or disk"));
     }
 
+    /** A hand-over to the next voter in a circle, so that each gets its turn. */
+    Optional<Step> relief() {
+        return staying.stream()
+                .filter(voter -> checkIns.isAlive(voter)
+                        && checkIns.of(voter).filter(CheckIns.Entry::isUpToDate).isPresent())
+                .min(Comparator.comparing((MemberId voter) -> voter.compareTo(own.id()) < 0)
+                        .thenComparing(Comparator.naturalOrder()))
+                .map(voter -> new Step(Kind.HAND_OVER, voter, "this instance can't renew the record"));
+    }
+
     /**
      * Whether a change could now be acknowledged that only leaving instances have, although another is to get the data. A
      * leader that stays has each change itself.

@@ -6,6 +6,7 @@ import io.whatnot.node.members.elastic.seat.Generation;
 import io.whatnot.node.members.elastic.seat.MemberId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -52,20 +53,31 @@ final class PlatformRecorder implements Recorder {
         this.term = term;
         this.changed = changed;
         this.trouble = new Trouble(
-                loop,
-                problem -> LOG.warn(
-                        "the cluster's record can't be written: {}. The cluster works, but gets no new voters",
-                        problem));
+                loop, problem -> LOG.warn("the cluster's record can't be written: {}. {}", problem, consequence()));
+    }
+
+    private String consequence() {
+        Fence fence = self.fence();
+        if (!fence.exists()) {
+            return "The cluster works, but gets no new voters";
+        }
+        long left = fence.millis() - fence.ageMillis();
+        return "The cluster pauses " + (left > 0 ? "in " + (left + 999) / 1_000 + " s, " : "")
+                + "until the record is back. It keeps its data";
     }
 
     @Override
     public void list(List<MemberProcess> voters) {
-        boolean isSame = wanted != null && idsOf(wanted).equals(idsOf(voters));
+        boolean isSame = wanted != null && fencesOf(wanted).equals(fencesOf(voters));
         wanted = voters;
         if (!isSame) {
             isDue = true;
             visit();
         }
+    }
+
+    private static Map<MemberId, Long> fencesOf(List<MemberProcess> processes) {
+        return processes.stream().collect(Collectors.toMap(MemberProcess::id, MemberProcess::fenceMillis, Math::max));
     }
 
     private static Set<MemberId> idsOf(List<MemberProcess> processes) {
@@ -106,6 +118,19 @@ final class PlatformRecorder implements Recorder {
         visit();
     }
 
+    @Override
+    public void renewIfDue() {
+        if (!isBusy && self.fence().isDue()) {
+            isDue = true;
+            visit();
+        }
+    }
+
+    @Override
+    public boolean isFailing() {
+        return !trouble.text().isEmpty();
+    }
+
     /** Reads the record, and writes it if that is due, or if it is not this leader's. */
     private void visit() {
         if (isBusy || isClosed || wanted == null) {
@@ -124,6 +149,7 @@ final class PlatformRecorder implements Recorder {
             }
             if (failure != null && !isClosed) {
                 trouble.is(Loop.reason(failure));
+                self.fence().failed(Loop.reason(failure));
             }
             refuseWaiting();
             loop.after(RETRY_MILLIS, () -> {
@@ -150,9 +176,11 @@ final class PlatformRecorder implements Recorder {
         waiting = new ArrayList<>();
         isDue = false;
         certain = Set.copyOf(Sets.intersection(certain, idsOf(next.voters())));
+        long sentAt = loop.now();
         return records.replace(read, next).whenComplete((isWritten, failure) -> {
             boolean isKept = failure == null && isWritten && !isClosed;
             if (isKept) {
+                self.fence().renewed(sentAt);
                 certain = idsOf(next.voters());
                 seen = next.voters();
             } else {
@@ -193,7 +221,8 @@ final class PlatformRecorder implements Recorder {
                 ttl,
                 Math.max(self.topRevision(), old == null ? 0 : old.topRevision()),
                 Objects.requireNonNull(wanted).stream()
-                        .map(voter -> processOf(voter.id()).orElse(voter))
+                        .map(voter ->
+                                voter.isKnown() ? voter : processOf(voter.id()).orElse(voter))
                         .toList());
     }
 

@@ -4,49 +4,31 @@ import io.whatnot.core.platform.Platform;
 import io.whatnot.node.members.elastic.seat.Generation;
 import io.whatnot.node.members.elastic.seat.MemberId;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** The grounds of a platform with a record: each voter that it lists is here or has ended, or nothing can be lost. */
 final class ProofGrounds implements Grounds {
     private final ThisInstance self;
     private final OtherInstances others;
-    private final @Nullable ClusterRecord record;
-    private final Set<String> listed;
-    private final boolean mayPassOver;
+    private final RecordedVoters voters;
     private final Map<MemberId, Platform.Fate> fates = new HashMap<>();
 
-    /** @param mayPassOver whether the absent have had their time to answer */
-    ProofGrounds(
-            ThisInstance self,
-            OtherInstances others,
-            @Nullable ClusterRecord record,
-            Set<String> listed,
-            boolean mayPassOver) {
+    ProofGrounds(ThisInstance self, OtherInstances others, RecordedVoters voters) {
         this.self = self;
         this.others = others;
-        this.record = record;
-        this.listed = listed;
-        this.mayPassOver = mayPassOver;
-    }
-
-    private List<MemberProcess> voters() {
-        return record == null ? List.of() : record.voters();
+        this.voters = voters;
     }
 
     @Override
     public Set<String> concerned() {
-        return voters().stream().map(voter -> voter.id().endpoint()).collect(Collectors.toSet());
+        return voters.endpoints();
     }
 
     @Override
     public CompletableFuture<?> inquire(ReachedInstances reached) {
-        return CompletableFuture.allOf(voters().stream()
+        return CompletableFuture.allOf(voters.all().stream()
                 .filter(voter -> reached.of(voter.id()).isEmpty() && !fates.containsKey(voter.id()))
                 .map(voter -> fateOf(voter, reached).thenAccept(fate -> fates.put(voter.id(), fate)))
                 .toArray(CompletableFuture<?>[]::new));
@@ -70,6 +52,7 @@ final class ProofGrounds implements Grounds {
 
     @Override
     public String objection(ReachedInstances reached) {
+        ClusterRecord record = voters.record();
         if (record == null) {
             return reached.withData()
                     .findAny()
@@ -77,30 +60,23 @@ final class ProofGrounds implements Grounds {
                             + " has data of a cluster, whose voters may still run" + Grounds.remedy(self))
                     .orElse("");
         }
-        List<MemberProcess> living =
-                voters().stream().filter(voter -> !hasEnded(voter)).toList();
-        if (!record.service().equals(self.service())
-                && !living.stream().allMatch(voter -> listed.contains(voter.id().endpoint()))) {
-            return "the cluster's name is in use by " + record.service() + ", but this instance is one of "
-                    + self.service() + ". Give each service's cluster a name of its own";
+        String stranger = voters.ofOtherService(this::hasEnded);
+        if (!stranger.isEmpty()) {
+            return stranger;
         }
         if (reached.withData()
                 .anyMatch(report -> isAfter(ReachedInstances.generationOf(report), record.generation()))) {
             return "the platform has returned an outdated record of the cluster; waiting for the current one";
         }
-        if (reached.withData()
-                .anyMatch(report -> Generations.isNewer(ReachedInstances.generationOf(report), record.generation()))) {
+        if (voters.areBehind(reached)) {
             return "the record names an older cluster than the one whose data the instances have"
                     + (Grounds.hasLasted(self) ? ". Delete the record" : "") + Grounds.remedy(self);
         }
-        List<MemberProcess> missing = living.stream()
-                .filter(voter -> reached.of(voter.id()).isEmpty())
-                .toList();
-        if (missing.isEmpty() || (mayPassOver && reached.meetsEveryMajority(record.generation()))) {
+        String absent = voters.describeAbsent(reached, this::hasEnded, this::describeFate);
+        if (absent.isEmpty()) {
             return "";
         }
-        return "no majority of the voters answers, and it is not proven that these have ended: "
-                + missing.stream().map(voter -> describe(voter, reached)).collect(Collectors.joining("; "))
+        return "no majority of the voters answers, and it is not proven that these have ended: " + absent
                 + ". The cluster goes on when they answer, or when the platform proves their end"
                 + Grounds.remedy(self);
     }
@@ -114,10 +90,8 @@ final class ProofGrounds implements Grounds {
         return fate != null && fate.hasEnded();
     }
 
-    private String describe(MemberProcess voter, ReachedInstances reached) {
-        String endpoint = voter.id().endpoint();
+    private String describeFate(MemberProcess voter) {
         Platform.Fate fate = fates.get(voter.id());
-        return endpoint + " (" + Objects.toString(reached.absent().get(endpoint), "another instance answers there")
-                + (fate == null ? "" : "; " + fate.reason()) + ")";
+        return fate == null ? "" : "; " + fate.reason();
     }
 }

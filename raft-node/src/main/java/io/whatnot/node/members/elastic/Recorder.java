@@ -26,5 +26,13 @@ interface Recorder {
     /** Looks whether another generation has taken this one's place, as after a false proof. If so, stops the replica. */
     void lookForRival();
 
+    /** Writes the record if the {@link Fence} needs that. Only a record can have a fence. */
+    default void renewIfDue() {}
+
+    /** Whether the last attempt to write the record has ended with an error. */
+    default boolean isFailing() {
+        return false;
+    }
+
     void close();
 }

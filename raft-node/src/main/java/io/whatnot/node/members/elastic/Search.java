@@ -2,6 +2,7 @@ package io.whatnot.node.members.elastic;
 
 import io.whatnot.node.members.elastic.seat.Generation;
 import io.whatnot.node.members.elastic.seat.MemberId;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,13 +91,20 @@ final class Search {
         CompletableFuture<String> outcome = isQuick
                 ? ask(Set.of()).thenApply(answers -> "")
                 : CompletableFuture.completedFuture(this).thenCompose(Search::roundWithPlatform);
-        outcome.exceptionally(Loop::reason).thenAccept(problem -> {
+        outcome.exceptionally(this::failed).thenAccept(problem -> {
             if (!isOver && !problem.isEmpty()) {
                 report(problem);
             }
             long pause = pauseMillis();
             loop.after(isQuick ? QUICK_PAUSE_MILLIS : random.nextLong(pause / 2, 3 * pause / 2), this::round);
         });
+    }
+
+    private String failed(Throwable failure) {
+        if (Loop.cause(failure) instanceof IOException) {
+            takeover.platformFailed();
+        }
+        return Loop.reason(failure);
     }
 
     private long pauseMillis() {

@@ -116,6 +116,7 @@ final class Seeker {
     private void checkIn(MemberId leader) {
         long ofStep = step;
         Report sent = self.report();
+        long sentAt = loop.now();
         others.checkIn(leader, sent)
                 .whenComplete((answer, failure) -> loop.execute(() -> {
                     if (ofStep != step || isStopped) {
@@ -126,6 +127,7 @@ final class Seeker {
                         doubtedSince = null;
                         stepAfter(AGAIN_MILLIS_MIN);
                     } else {
+                        answer.renewalAgeMillis().ifPresent(age -> self.fence().inherit(sentAt, age));
                         obey(answer);
                     }
                 }));

@@ -11,6 +11,7 @@ import io.whatnot.node.raft.v1.ElasticMessages.Verdict;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -41,9 +42,11 @@ final class Steward {
     private final MemberId id;
     private final Generation generation;
     private final long term;
+    private final long begunAt;
     private final CheckIns checkIns;
     private final Recorder recorder;
     private final Deaths deaths;
+    private final Sweeper sweeper;
     private final Runnable changed;
     private final Set<MemberId> ended = new HashSet<>();
     private final Set<MemberId> silent = new HashSet<>();
@@ -81,6 +84,8 @@ final class Steward {
         this.recorder = records == null
                 ? new GroupRecorder(loop, self, others, checkIns, generation)
                 : new PlatformRecorder(loop, self, records, generation, term, () -> loop.execute(this::act));
+        this.sweeper = new Sweeper(loop, others, checkIns, id.endpoint());
+        this.begunAt = loop.now();
         this.notBefore = loop.now();
         this.tickedAt = loop.now();
         this.lookedAt = loop.longAgo();
@@ -120,7 +125,10 @@ final class Steward {
         if (isInOffice()) {
             inquire(self.status().membership().members());
             deaths.inquire();
-            if (loop.now() - lookedAt >= RIVAL_MILLIS) {
+            sweeper.sweepIfDue();
+            if (self.fence().exists()) {
+                recorder.renewIfDue(); // a renewal also finds a rival
+            } else if (loop.now() - lookedAt >= RIVAL_MILLIS) {
                 lookedAt = loop.now();
                 recorder.lookForRival();
             }
@@ -161,7 +169,7 @@ final class Steward {
                 : checkIns.of(member)
                         .map(entry -> entry.report().process())
                         .or(() -> recorder.processOf(member))
-                        .orElse(new MemberProcess(member, 0, Platform.Identity.UNKNOWN));
+                        .orElse(MemberProcess.unknown(member));
     }
 
     // ---- check-ins
@@ -199,6 +207,10 @@ final class Steward {
                                 && (plan.isInFlux() || membership.voters().size() < Plan.VOTERS)));
         response.setVerdict(verdict).setCopies(plan.copies()).setAgainMillis((int)
                 (isConcerned ? QUICK_CHECK_IN_MILLIS : CHECK_IN_MILLIS));
+        if (self.fence().exists()) {
+            response.setRenewalAgeMillis(self.fence().ageMillis())
+                    .setPause(self.fence().whyClosed());
+        }
         if (report.replica() != Report.Replica.NONE) {
             loop.execute(this::act);
         }
@@ -299,8 +311,18 @@ final class Steward {
                 .map(this::processOf)
                 .toList());
         if (loop.now() - notBefore >= 0) {
-            plan.next(recorder::lists, listsNewcomer(plan)).ifPresent(this::begin);
+            plan.next(recorder::lists, listsNewcomer(plan))
+                    .or(() -> needsRelief() ? plan.relief() : Optional.empty())
+                    .ifPresent(this::begin);
         }
+    }
+
+    /** Whether the fence will close, or has, because this leader can't write the record. Another voter may be able to. */
+    private boolean needsRelief() {
+        Fence fence = self.fence();
+        return fence.exists()
+                && recorder.isFailing()
+                && Math.min(fence.ageMillis(), loop.now() - begunAt) >= fence.millis() / 2;
     }
 
     /** Reads the list only while it matters. Until it has come, there may be one. */

@@ -13,6 +13,7 @@ import io.whatnot.node.raft.v1.ElasticMessages.SealRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,8 +60,12 @@ final class Succession {
             }
         }
         ClusterRecord record = read.record();
-        Generation ending =
-                record != null ? record.generation() : all.generation().orElse(null);
+        // The instances have a newer generation than the record if that was restored from a backup.
+        Generation ending = record == null
+                ? all.generation().orElse(null)
+                : Stream.concat(Stream.of(record.generation()), all.withData().map(ReachedInstances::generationOf))
+                        .max(Generations.ORDER)
+                        .orElseThrow();
         if (records != null) {
             return seal(all, ending, 0, 0).thenCompose(reached -> byRecord(records, ending, reached));
         }
@@ -106,8 +111,10 @@ final class Succession {
         ClusterRecord old = read.record();
         Report heir = heir(reached, ending);
         long top = Math.max(reached.topRevision(), old == null ? 0 : old.topRevision());
-        long ttl = old != null ? old.ttlMillis() : ending == null ? 0 : TtlBounds.USUAL_MILLIS;
-        Generation next = old != null && ending != null && reached.meetsEveryMajority(ending)
+        boolean isRecorded = old != null && old.generation().equals(ending);
+        long ttl =
+                Math.max(old == null ? 0 : old.ttlMillis(), isRecorded || ending == null ? 0 : TtlBounds.USUAL_MILLIS);
+        Generation next = isRecorded && ending != null && reached.meetsEveryMajority(ending)
                 ? new Generation(
                         ending.clusterId(), ending.number() + 1, ending.firstRevision(), ending.recoveryMillis())
                 : withLoss(ending, top, ttl);

@@ -1,5 +1,6 @@
 package io.whatnot.node.members.elastic;
 
+import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.node.members.elastic.seat.Generation;
 import java.time.Duration;
 import java.util.Set;
@@ -53,6 +54,7 @@ final class Takeover {
     private final OtherInstances others;
     private final @Nullable Records records;
     private final TimeGrounds byTime;
+    private final FenceWatch watch;
     private final RandomGenerator random;
     /** When anybody last had a leader, or the record began a generation. */
     private long since;
@@ -75,6 +77,7 @@ final class Takeover {
         this.others = others;
         this.records = records;
         this.byTime = new TimeGrounds(loop, self, trustedAfter);
+        this.watch = new FenceWatch(loop);
         this.random = random;
         this.since = loop.now();
         this.tooFewAt = since;
@@ -83,6 +86,10 @@ final class Takeover {
 
     void seesLeader() {
         since = loop.now();
+    }
+
+    void platformFailed() {
+        watch.platformFailed();
     }
 
     /**
@@ -94,8 +101,10 @@ final class Takeover {
     CompletableFuture<String> consider(Set<String> listed, Records.Read read, OtherInstances.Answers some) {
         if (loop.now() - consideredAt >= LEADERLESS_MILLIS) {
             since = loop.now(); // this process or its platform stood still, and anything may have happened
+            watch.platformFailed();
         }
         consideredAt = loop.now();
+        watch.saw(read);
         ClusterRecord record = read.record();
         if (record != null && heeds(record)) {
             return CompletableFuture.completedFuture("");
@@ -111,14 +120,23 @@ final class Takeover {
         if (self.replica() == Report.Replica.NONE && !self.isWilling()) {
             return CompletableFuture.completedFuture(self.isLeaving() ? "" : "no instance that answers has a leader");
         }
-        Grounds grounds = records == null
-                ? byTime
-                : new ProofGrounds(self, others, record, listed, loop.now() - since >= CheckIns.SILENT_MILLIS);
-        return requireGrounds(grounds, record, ReachedInstances.of(self.report(), some))
+        ReachedInstances reached = ReachedInstances.of(self.report(), some);
+        Grounds grounds = records == null ? byTime : byRecord(record, listed, reached);
+        return requireGrounds(grounds, record, reached)
                 .thenCompose(allowed -> survey(listed, grounds.concerned()))
                 .thenCompose(all -> requireGrounds(grounds, record, all))
                 .thenCompose(all -> succession(read, grounds).execute(all))
                 .thenApply(done -> "");
+    }
+
+    /** A record that was deleted or restored from a backup does not name the real voters, so the own fence stands for theirs. */
+    private Grounds byRecord(@Nullable ClusterRecord record, Set<String> listed, ReachedInstances reached) {
+        RecordedVoters voters =
+                new RecordedVoters(record, self.service(), listed, loop.now() - since >= CheckIns.SILENT_MILLIS);
+        long recorded = record == null ? 0 : record.fenceMillis();
+        long fenceMillis =
+                voters.areBehind(reached) ? Math.max(recorded, self.fence().millis()) : recorded;
+        return fenceMillis == 0 ? new ProofGrounds(self, others, voters) : new FenceGrounds(voters, watch, fenceMillis);
     }
 
     /** Takes over on an operator's word. Completes with what was done. */
@@ -126,8 +144,15 @@ final class Takeover {
         CompletableFuture<Set<String>> list = others.list().exceptionally(failure -> Set.of());
         return Records.readAny(records)
                 .thenCompose(read -> list.thenCompose(listed -> {
+                    ClusterRecord record = read.record();
+                    if (record != null && record.fenceMillis() != 0) {
+                        throw new IllegalStateException("this cluster has a fence, and needs no operator: it goes on by"
+                                + " itself when its record has not changed for "
+                                + ReadableDuration.ofMillis(record.fenceMillis())
+                                + ". See what \"whatnot status\" says");
+                    }
                     Grounds word = new OperatorsWord(listed);
-                    return survey(listed, new ProofGrounds(self, others, read.record(), listed, false).concerned())
+                    return survey(listed, new RecordedVoters(record, self.service(), listed, false).endpoints())
                             .thenApply(all -> require(word.objection(all), all))
                             .thenCompose(all -> succession(read, word).execute(all));
                 }));

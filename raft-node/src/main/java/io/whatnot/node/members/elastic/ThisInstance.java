@@ -36,6 +36,7 @@ final class ThisInstance {
 
     private final Loop loop;
     private final Host host;
+    private final Fence fence;
     private final Function<MemberId, Seat.Owner> owners;
     private final RandomGenerator random;
     private final String service;
@@ -78,6 +79,7 @@ final class ThisInstance {
     ThisInstance(
             Loop loop,
             Host host,
+            Fence fence,
             Function<MemberId, Seat.Owner> owners,
             RandomGenerator random,
             String service,
@@ -85,6 +87,7 @@ final class ThisInstance {
             int levelMax) {
         this.loop = loop;
         this.host = host;
+        this.fence = fence;
         this.owners = owners;
         this.random = random;
         this.service = service;
@@ -111,7 +114,12 @@ final class ThisInstance {
     }
 
     MemberProcess process() {
-        return new MemberProcess(id, processId, Objects.requireNonNullElse(identity, Platform.Identity.UNKNOWN));
+        return new MemberProcess(
+                id, processId, Objects.requireNonNullElse(identity, Platform.Identity.UNKNOWN), fence.millis());
+    }
+
+    Fence fence() {
+        return fence;
     }
 
     @Nullable

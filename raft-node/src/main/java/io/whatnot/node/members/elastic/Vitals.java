@@ -29,9 +29,10 @@ final class Vitals {
     private final Trouble unready;
     private final Trouble damaged;
     private volatile BooleanSupplier isClientCutOff = () -> false;
-    private volatile Condition condition = new Condition("it has no cluster yet", "", "", 0);
+    private volatile Condition condition = new Condition("it has no cluster yet", "", "", 0, "");
     private @Nullable Long firstAnswerAt;
     private int leadersCopies;
+    private String leadersPause = "";
     private volatile long lookedAt;
     private volatile boolean isStopped;
 
@@ -64,7 +65,7 @@ final class Vitals {
     Condition condition() {
         Condition last = condition;
         return watchdog.isSuspicious() && !isStopped && loop.now() - lookedAt >= HUNG_MILLIS
-                ? new Condition(last.unready(), last.failure(), Watchdog.DAMAGE, last.copies())
+                ? new Condition(last.unready(), last.failure(), Watchdog.DAMAGE, last.copies(), last.pause())
                 : last;
     }
 
@@ -102,6 +103,7 @@ final class Vitals {
         leadersCopies = answer.copies() != 0
                 ? answer.copies()
                 : leader.status().membership().members().size();
+        leadersPause = answer.pause();
         readiness.heard(leader);
         watchdog.heard(leader);
         publish();
@@ -113,11 +115,13 @@ final class Vitals {
         }
         int own = self.replica() == Report.Replica.NONE ? 0 : 1;
         int copies = steward.get().map(Steward::copies).orElse(self.contact() == null ? own : leadersCopies);
-        condition = new Condition(readiness.problem(waiting.text()), self.failure(), watchdog.damage(), copies);
+        String pause =
+                steward.get().isPresent() ? self.fence().whyClosed() : self.contact() == null ? "" : leadersPause;
+        condition = new Condition(readiness.problem(waiting.text()), self.failure(), watchdog.damage(), copies, pause);
     }
 
     void stop() {
         isStopped = true;
-        condition = new Condition(condition.unready(), "", "", 0);
+        condition = new Condition(condition.unready(), "", "", 0, "");
     }
 }

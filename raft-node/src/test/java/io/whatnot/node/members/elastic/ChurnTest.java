@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.testing.TestSize;
 import io.whatnot.node.members.elastic.seat.Room;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.function.LongFunction;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -21,10 +24,34 @@ class ChurnTest {
     @ParameterizedTest
     @EnumSource(names = {"RECORD", "TRUSTED_LIST"})
     void neverTwoClustersAndNoSilentLoss(World.Kind kind) {
+        runAll(seed -> new World(kind, seed));
+    }
+
+    @Test
+    void theFenceNeedsNoProofs() {
+        runAll(World::ofDatabase);
+    }
+
+    /** Each instance draws its own fence, or none. */
+    @Test
+    void instancesMayDifferInTheirFences() {
+        runAll(seed -> {
+            World world = new World(World.Kind.RECORD, seed);
+            drawFences(world);
+            return world;
+        });
+    }
+
+    private static void drawFences(World world) {
+        world.fence = world.random.nextInt(5) == 0 ? null : Duration.ofSeconds(5L + world.random.nextInt(25));
+        world.clock.schedule(700, () -> drawFences(world));
+    }
+
+    private static void runAll(LongFunction<World> worlds) {
         long first = TestSize.seed("seed");
         for (long seed = first; seed < first + TestSize.of("churn.seeds", 3, 500); seed++) {
             try {
-                run(new World(kind, seed));
+                run(worlds.apply(seed));
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("repeat with -Dchurn.seeds=1 -Dseed=" + seed, e);
             }
@@ -39,6 +66,7 @@ class ChurnTest {
         }
         world.running().forEach(it -> {
             it.side = 0;
+            it.reachesPlatform = true;
             it.room = Room.AMPLE;
             it.entriesPerRound = Integer.MAX_VALUE;
         });
@@ -55,7 +83,7 @@ class ChurnTest {
         List<SimulatedInstance> some = new ArrayList<>(world.running().toList());
         Collections.shuffle(some, random);
         some = some.subList(0, Math.min(some.size(), 1 + random.nextInt(random.nextBoolean() ? 1 : 5)));
-        switch (random.nextInt(15)) {
+        switch (random.nextInt(17)) {
             case 0, 1, 2 ->
                 world.start(world.running().count() < 8 ? 1 + random.nextInt(3) : 0)
                         .forEach(it -> it.side = random.nextInt(8) == 0 ? 1 : 0);
@@ -69,6 +97,7 @@ class ChurnTest {
             case 11 -> some.forEach(it -> it.entriesPerRound = random.nextBoolean() ? 3 : Integer.MAX_VALUE);
             case 12 -> some.forEach(it -> it.room = random.nextBoolean() ? GuestTest.STRAINED : Room.AMPLE);
             case 13 -> some.forEach(SimulatedInstance::openSession);
+            case 14, 15 -> some.forEach(it -> it.reachesPlatform = it.side != 0 || !it.reachesPlatform);
             default -> {
                 world.isPlatformUp = random.nextInt(4) != 0;
                 world.proves = random.nextInt(4) != 0;

@@ -36,6 +36,7 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
     private final Participant participant;
     private final List<Runnable> overdue = new ArrayList<>();
     private Function<InstanceRequest, CompletableFuture<InstanceResponse>> handler;
+    private final Duration fence;
     private boolean isPaused;
 
     SimulatedSeat seat;
@@ -43,6 +44,7 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
     boolean hasEnded;
     boolean hasOtherSecret;
     boolean isCutOff;
+    boolean reachesPlatform = true;
     Room room = Room.AMPLE;
     SessionKey session;
 
@@ -58,7 +60,9 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
         this.sandbox = sandbox;
         this.process = Long.toString(world.random.nextLong());
         Loop loop = new Loop(this, call -> schedule(world.random.nextInt(50), call), world::timeOfDay);
-        this.participant = new Participant(loop, "shop", endpoint, this, this, levelMax, 0, world.random);
+        this.fence = world.fence;
+        Platform platform = world.directory == null ? this : new SimulatedDirectory(this, world.directory);
+        this.participant = new Participant(loop, "shop", endpoint, platform, this, levelMax, 0, world.random);
         participant.vitals().watchClient(() -> isCutOff);
     }
 
@@ -212,6 +216,18 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
 
     // ---- the platform
 
+    void requirePlatform() throws IOException {
+        world.requirePlatform();
+        if (!reachesPlatform) {
+            throw new IOException("this instance does not reach the platform");
+        }
+    }
+
+    @Override
+    public Optional<Duration> fencedAfter() {
+        return Optional.ofNullable(fence);
+    }
+
     @Override
     public String service() {
         return service;
@@ -224,7 +240,7 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
 
     @Override
     public List<String> endpoints() throws IOException {
-        world.requirePlatform();
+        requirePlatform();
         if (world.cachedList != null && isStopping) {
             return world.cachedList;
         }
@@ -260,7 +276,7 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
 
     @Override
     public Fate fateOf(Identity identity) throws IOException {
-        world.requirePlatform();
+        requirePlatform();
         boolean hasEndedForEver = world.running().noneMatch(other -> other.process.equals(identity.evidence()));
         return world.kind == World.Kind.RECORD && world.proves && (hasEndedForEver || world.lies)
                 ? Fate.ended("it is gone")
@@ -269,7 +285,7 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
 
     @Override
     public Optional<RecordStore> recordOf(String cluster) {
-        return world.kind == World.Kind.RECORD ? Optional.of(world.store) : Optional.empty();
+        return world.kind == World.Kind.RECORD ? Optional.of(world.store.seenBy(this)) : Optional.empty();
     }
 
     @Override

@@ -194,7 +194,7 @@ final class SimulatedSeat implements Seat {
             return;
         }
         if (id.equals(leader)) {
-            for (int i = 0; i < (isPaused ? 1 : world.writesPerRound); i++) {
+            for (int i = 0; i < (isFenced() ? 0 : isPaused ? 1 : world.writesPerRound); i++) {
                 log = new Entry(log, log.index + 1, term, log.membership, generation, !isPaused);
             }
             replicate();
@@ -205,6 +205,11 @@ final class SimulatedSeat implements Seat {
         if (world.elects && leader == null && log.membership.allVoters().contains(id) && world.random.nextInt(3) == 0) {
             isElected(voter -> voter.leader == null);
         }
+    }
+
+    /** Its members still change then, but no client sees anything of it. */
+    private boolean isFenced() {
+        return !owner.whyFenced().isEmpty();
     }
 
     private Stream<SimulatedSeat> reached() {
@@ -277,7 +282,9 @@ final class SimulatedSeat implements Seat {
         if (isMajority(
                 members.stream().filter(member -> member.log.index == log.index).toList())) {
             committed = log;
-            world.committed(log);
+            if (!isFenced()) {
+                world.committed(log);
+            }
             finishChange();
         }
         if (serves() != hasServed) {

@@ -1,6 +1,7 @@
 package io.whatnot.node.members.elastic;
 
 import io.whatnot.core.platform.Platform;
+import io.whatnot.core.platform.Platform.RecordStore.Version;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -9,7 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A record whose reads may be stale, and whose writes may take effect late, without an answer. */
-final class SimulatedStore implements Platform.RecordStore {
+final class SimulatedStore {
     private final World world;
     private final List<Optional<Version>> history = new ArrayList<>(List.of(Optional.empty()));
     boolean isFlaky;
@@ -34,24 +35,29 @@ final class SimulatedStore implements Platform.RecordStore {
         history.add(Optional.ofNullable(text).map(some -> new Version(some, "v" + history.size())));
     }
 
-    @Override
-    public Optional<Version> read() throws IOException {
-        world.requirePlatform();
-        return flakes() ? history.get(Math.max(0, history.size() - 1 - world.random.nextInt(4))) : current();
-    }
+    Platform.RecordStore seenBy(SimulatedInstance instance) {
+        return new Platform.RecordStore() {
+            @Override
+            public Optional<Version> read() throws IOException {
+                instance.requirePlatform();
+                return flakes() ? history.get(Math.max(0, history.size() - 1 - world.random.nextInt(4))) : current();
+            }
 
-    @Override
-    public boolean create(String text) throws IOException {
-        return write(Optional.empty(), text);
-    }
+            @Override
+            public boolean create(String text) throws IOException {
+                instance.requirePlatform();
+                return write(Optional.empty(), text);
+            }
 
-    @Override
-    public boolean replace(Version read, String text) throws IOException {
-        return write(Optional.of(read), text);
+            @Override
+            public boolean replace(Version read, String text) throws IOException {
+                instance.requirePlatform();
+                return write(Optional.of(read), text);
+            }
+        };
     }
 
     private boolean write(Optional<Version> expected, String text) throws IOException {
-        world.requirePlatform();
         if (flakes()) {
             world.clock.schedule(world.random.nextInt(3_000), () -> setIf(expected, text));
             throw new IOException("the answer is lost");

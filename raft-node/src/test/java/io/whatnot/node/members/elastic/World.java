@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -61,6 +62,14 @@ final class World {
     /** The platform kills an instance so long after it has told it to stop; null if it waits, and names no time. */
     Duration grace;
 
+    /** The fence of the instances that start from now on; null for none. */
+    Duration fence;
+
+    /** The list, if the instances keep it themselves; otherwise null. */
+    Set<String> directory;
+
+    int platformCalls;
+
     final Set<SessionKey> sessions = new HashSet<>();
 
     /** How often a leader has committed without a write that was acknowledged. */
@@ -98,6 +107,7 @@ final class World {
     }
 
     void requirePlatform() throws IOException {
+        platformCalls++;
         if (!isPlatformUp) {
             throw new IOException("the platform is down");
         }
@@ -108,6 +118,15 @@ final class World {
     /** A cluster in which all instances have their roles. */
     static World with(Kind kind, int instances) {
         return new World(kind, 1).settledWith(instances);
+    }
+
+    /** A world like that of {@code Peers.jdbc}. */
+    static World ofDatabase(long seed) {
+        World world = new World(Kind.RECORD, seed);
+        world.fence = Duration.ofSeconds(20);
+        world.directory = new TreeSet<>();
+        world.proves = false;
+        return world;
     }
 
     World settledWith(int instances) {
@@ -174,6 +193,11 @@ final class World {
 
     Generation generation() {
         return lastCommitted.generation();
+    }
+
+    /** Whether a leader has served a request in the last round. */
+    boolean isServing() {
+        return lastCommitted != null && now() - committedAt < ROUND_MILLIS;
     }
 
     // ---- time

@@ -36,6 +36,11 @@ enum ElasticFault {
     PLATFORM_SLOW(PlayedPlatform.Trouble.SLOW),
     PLATFORM_STALE(PlayedPlatform.Trouble.STALE),
     LOST_ANSWERS(PlayedPlatform.Trouble.LOST_ANSWERS),
+    DATABASE_DOWN(FaultyDatabase.Trouble.REFUSES),
+    DATABASE_SILENT(FaultyDatabase.Trouble.IS_SILENT),
+    DATABASE_SLOW(FaultyDatabase.Trouble.IS_SLOW),
+    DATABASE_RESETS(FaultyDatabase.Trouble.RESETS),
+    MINORITY_HAS_DATABASE(Group.PARTITION, 3, (round, random) -> new Partitions(round, random).minorityHasDatabase()),
     FALSE_PROOFS(Group.LIE, 1, (round, random) -> new Partitions(round, random).falseProofs());
 
     enum Group {
@@ -46,6 +51,7 @@ enum ElasticFault {
         HOST,
         PARTITION,
         PLATFORM,
+        DATABASE,
         /** Outside of what is promised, and so never a default. */
         LIE;
 
@@ -70,6 +76,10 @@ enum ElasticFault {
         this(Group.PLATFORM, 1, (round, random) -> new Outages(round, random).platform(trouble));
     }
 
+    ElasticFault(FaultyDatabase.Trouble trouble) {
+        this(Group.DATABASE, 3, (round, random) -> new Outages(round, random).database(trouble));
+    }
+
     ElasticFault(Group group, int weight, Action action) {
         this.group = group;
         this.weight = weight;
@@ -82,6 +92,18 @@ enum ElasticFault {
 
     boolean needsRecord() {
         return group == Group.PLATFORM || group == Group.LIE;
+    }
+
+    boolean needsDatabase() {
+        return group == Group.DATABASE || this == MINORITY_HAS_DATABASE;
+    }
+
+    /** Whether it can keep all of these voters from serving or from renewing the record, while another instance works. */
+    boolean canSilence(int voters) {
+        boolean sparesMajority =
+                voters >= 3 && List.of(PAUSE_LEADER, PAUSE_ANY, LEADER_ALONE).contains(this);
+        return !sparesMajority
+                && List.of(Group.PAUSE, Group.HOST, Group.PARTITION).contains(group);
     }
 
     String inflict(Round round, Random random) throws IOException, InterruptedException {

@@ -40,6 +40,10 @@ final class ElasticFaultsTest {
         assertThat(record.seed()).isEqualTo(4);
         assertThat(record.faults()).contains(ElasticFault.LOST_ANSWERS).doesNotContain(ElasticFault.FALSE_PROOFS);
         assertThat(parse("--elastic dns").faults()).isNotEmpty().noneMatch(ElasticFault::needsRecord);
+        assertThat(record.faults()).noneMatch(ElasticFault::needsDatabase);
+        assertThat(parse("--elastic jdbc").faults())
+                .contains(ElasticFault.DATABASE_DOWN, ElasticFault.MINORITY_HAS_DATABASE)
+                .noneMatch(ElasticFault::needsRecord);
         assertThat(parse("--faults pause,rolling --elastic").faults()).hasSize(4);
 
         assertThatThrownBy(() -> parse("--elastic dns --faults platform")).hasMessageContaining("use --elastic record");

@@ -94,7 +94,7 @@ final class ElasticNemesis {
             if (stage.fleet().staying().isEmpty()) {
                 say("starts " + stage.fleet().start());
             }
-            boolean mayLose = casualties.excuseALoss();
+            boolean mayLose = casualties.excuseALoss() || fenceMayHaveRunOut(drawn, before, began);
             awaitStarts();
             long healed = System.nanoTime();
             awaitWrite(mayLose ? WRITABLE_AFTER_A_LOSS : WRITABLE);
@@ -110,6 +110,14 @@ final class ElasticNemesis {
             losses.add(began, System.nanoTime()); // or the checkers would report what only follows from this
             throw e;
         }
+    }
+
+    /** With a fence, a majority that is silent for its time counts as crashed. An outage of the database alone never does. */
+    private boolean fenceMayHaveRunOut(List<ElasticFault> drawn, Census before, long beganNanos) {
+        int voters = drawn.size() == 1 ? before.voters().size() : 1;
+        return stage.plan().hasFence()
+                && drawn.stream().anyMatch(fault -> fault.canSilence(voters))
+                && millisSince(beganNanos) >= InstanceProcess.FENCE.toMillis() / 2;
     }
 
     private List<ElasticFault> draw() {

@@ -219,11 +219,7 @@ final class ElasticNetwork implements AutoCloseable {
                         accepted.close();
                         return;
                     }
-                    Channel instance = connected.channel();
-                    accepted.pipeline().addLast(new Pipe(link(from, to), accepted, instance));
-                    instance.pipeline().addLast(new Pipe(link(to, from), instance, accepted));
-                    accepted.config().setAutoRead(true);
-                    instance.config().setAutoRead(true);
+                    Pipe.join(accepted, link(from, to), connected.channel(), link(to, from));
                 });
     }
 

@@ -9,11 +9,13 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The instances of a service. Starts them, notices when they are ready or have ended, and tells the platform. */
 final class Fleet implements AutoCloseable {
@@ -27,6 +29,7 @@ final class Fleet implements AutoCloseable {
     private final ElasticNetwork network;
     private final PlayedPlatform platform;
     private final PlatformServer server;
+    private final @Nullable FaultyDatabase database;
     private final BiConsumer<String, String> violated;
     private final Random random;
     private final List<FaultyInstance> running = new CopyOnWriteArrayList<>();
@@ -42,8 +45,13 @@ final class Fleet implements AutoCloseable {
         this.violated = violated;
         this.random = new Random(plan.seed());
         this.server = new PlatformServer(platform, network.newAddress());
+        this.database = plan.database() == null ? null : new FaultyDatabase(plan.database(), plan.seed());
         watcher.setDaemon(true);
         watcher.start();
+    }
+
+    FaultyDatabase database() {
+        return Objects.requireNonNull(database, "this run has no database");
     }
 
     /** All processes that have not ended, the oldest first. */
@@ -73,6 +81,8 @@ final class Fleet implements AutoCloseable {
                 name, endpoint, network.clientListener(address), network.raftListener(address), history.toString()));
         if (plan.usesDns()) {
             arguments.add(network.endpoint(DNS_NAME));
+        } else if (database != null) {
+            arguments.add(database.urlFor(address));
         } else {
             // An instance at an old address may be a container that has started again in its pod.
             String sandbox = random.nextBoolean() ? address : name;
@@ -153,5 +163,8 @@ final class Fleet implements AutoCloseable {
         Uninterruptibles.joinUninterruptibly(watcher);
         running.forEach(FaultyInstance::kill);
         server.close();
+        if (database != null) {
+            database.close();
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.whatnot.node.faults;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import com.zaxxer.hikari.HikariDataSource;
 import io.whatnot.client.Consistency;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
@@ -26,22 +27,21 @@ final class InstanceProcess {
     static final String READY = "the instance is ready";
     static final String STOPPED = "the instance's workload has stopped";
     static final Duration TRUST_AFTER = Duration.ofSeconds(8);
+    static final Duration FENCE = Duration.ofSeconds(12);
+    static final String TABLE = "whatnot_faults";
     private static final int PAUSE_MILLIS_MAX = 400;
 
     private InstanceProcess() {}
 
-    /** NAME ENDPOINT CLIENT_LISTENER RAFT_LISTENER HISTORY, then either DNS_NAME, or SERVER SANDBOX MACHINE. */
+    /** NAME ENDPOINT CLIENT_LISTENER RAFT_LISTENER HISTORY, then DNS_NAME, or JDBC_URL, or SERVER SANDBOX MACHINE. */
     public static void main(String[] arguments) throws IOException {
         String name = arguments[0];
-        Peers peers = arguments.length == 6
-                ? Peers.dns(arguments[5]).trustAfter(TRUST_AFTER)
-                : new PlayedPeers(
-                        arguments[5], arguments[1], new Platform.Identity(arguments[6], name, arguments[7], ""));
         NamespaceManager manager = NamespaceManager.builder()
                 .name(name)
                 .cluster(FaultyCluster.NAME)
                 .requestTimeout(Duration.ofSeconds(15))
-                .withPeers(peers)
+                .withPeers(peers(arguments))
+                .withNodeSetting("insecure", "true") // the clients of the run have no secret
                 .withAddress(arguments[1])
                 .withNodeSetting("listen.client", arguments[2])
                 .withNodeSetting("listen.raft", arguments[3])
@@ -61,6 +61,22 @@ final class InstanceProcess {
             }
         }
         Runtime.getRuntime().halt(3); // nobody is there any more
+    }
+
+    private static Peers peers(String[] arguments) {
+        if (arguments.length > 6) {
+            return new PlayedPeers(
+                    arguments[5], arguments[1], new Platform.Identity(arguments[6], arguments[0], arguments[7], ""));
+        }
+        if (!arguments[5].startsWith("jdbc:")) {
+            return Peers.dns(arguments[5]).trustAfter(TRUST_AFTER);
+        }
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl(arguments[5]);
+        pool.setUsername("shop");
+        pool.setPassword("test");
+        pool.setMaximumPoolSize(2);
+        return Peers.jdbc(pool).table(TABLE).fenceAfter(FENCE);
     }
 
     private static void work(Client client, Namespace namespace) {

@@ -1,5 +1,6 @@
 package io.whatnot.node.faults;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +40,18 @@ final class Outages {
             instance.setPaused(false);
         }
         return instances + ", " + seconds + " s";
+    }
+
+    /** Like {@link #platform}, and often for longer than the fence. */
+    String database(FaultyDatabase.Trouble trouble) throws InterruptedException {
+        boolean forAll = random.nextBoolean();
+        int side = random.nextInt(2);
+        long seconds = 3L + random.nextInt(30);
+        round.stage()
+                .fleet()
+                .database()
+                .trouble(trouble, address -> forAll || round.sideOf(address) == side, Duration.ofSeconds(seconds));
+        return (forAll ? "for all" : "for side " + side) + ", " + seconds + " s";
     }
 
     /** For all instances, or for one side; if the round has a partition, that is one of its sides. */

@@ -72,6 +72,22 @@ final class Partitions {
         return "up to " + millis + " ms" + heal();
     }
 
+    /** What the fence is for: the majority runs on, but only a voter that is cut off from it reaches the database. */
+    String minorityHasDatabase() throws InterruptedException {
+        FaultyInstance alone = Round.shuffled(round.before().voters(), random).get(0);
+        String sides = sides(List.of(alone));
+        long seconds = 20L + random.nextInt(30);
+        stage.network().impose(stalling(this::areApart, true));
+        stage.fleet()
+                .database()
+                .trouble(
+                        FaultyDatabase.Trouble.IS_SILENT,
+                        address -> round.sideOf(address) == 1,
+                        Duration.ofSeconds(seconds));
+        stage.network().heal();
+        return sides + ", " + seconds + " s";
+    }
+
     /**
      * The platform breaks its contract, to show that the checkers notice two clusters. It tells a voter that is cut off
      * that all others have ended. It is down for those, which would stop if they read the newer record.

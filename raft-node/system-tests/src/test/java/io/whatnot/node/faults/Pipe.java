@@ -35,6 +35,14 @@ final class Pipe extends ChannelInboundHandlerAdapter {
         link.add(this);
     }
 
+    /** Connects two channels that do not read yet. Each link is for the bytes from the channel before it. */
+    static void join(Channel one, Link fromOne, Channel other, Link fromOther) {
+        one.pipeline().addLast(new Pipe(fromOne, one, other));
+        other.pipeline().addLast(new Pipe(fromOther, other, one));
+        one.config().setAutoRead(true);
+        other.config().setAutoRead(true);
+    }
+
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf bytes = (ByteBuf) message;

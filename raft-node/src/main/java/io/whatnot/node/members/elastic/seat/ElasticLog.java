@@ -185,6 +185,16 @@ final class ElasticLog implements NodeLog {
     }
 
     @Override
+    public String whyFenced() {
+        return owner.whyFenced();
+    }
+
+    @Override
+    public String whyLeaderIsFenced() {
+        return owner.pause();
+    }
+
+    @Override
     public Memory memory() {
         Replica now = replica;
         return now == null ? Memory.UNKNOWN : now.memory();

@@ -17,17 +17,16 @@ final class GenerationRules implements ReplicaRules {
     private final String self;
     private final ReplicatedLog.Reforming epoch;
     private final MemoryStore store;
-    private final Runnable changed;
+    private final Seat.Owner owner;
     /** Used only by the apply thread. */
     private boolean hasEpoch;
 
-    /** @param changed told when the leader has changed, or the epoch has begun */
-    GenerationRules(MemberId id, Generation generation, MemoryStore store, Runnable changed) {
+    GenerationRules(MemberId id, Generation generation, MemoryStore store, Seat.Owner owner) {
         this.id = id;
         this.self = MemberNames.of(id);
         this.epoch = epochOf(generation);
         this.store = store;
-        this.changed = changed;
+        this.owner = owner;
     }
 
     static ReplicatedLog.Reforming epochOf(Generation generation) {
@@ -100,6 +99,11 @@ final class GenerationRules implements ReplicaRules {
         return state.epoch() >= epoch.epoch(term());
     }
 
+    @Override
+    public String whyFenced() {
+        return owner.whyFenced();
+    }
+
     /**
      * In a joint configuration, JRaft asks only the new voters. The old ones may meanwhile have begun the next generation
      * without this leader. The store can lag behind JRaft, so this compares the two.
@@ -116,7 +120,7 @@ final class GenerationRules implements ReplicaRules {
 
     @Override
     public void leaderChanged() {
-        changed.run();
+        owner.changed();
     }
 
     @Override
@@ -128,7 +132,7 @@ final class GenerationRules implements ReplicaRules {
     public void changed(State state) {
         if (!hasEpoch && serves(state)) {
             hasEpoch = true;
-            changed.run();
+            owner.changed();
         }
     }
 

@@ -82,7 +82,7 @@ final class RaftSeat implements Seat {
     private void start(Generation generation) {
         Replica sealed = log.replica();
         peers = port.newClient(id + " (peers)");
-        GenerationRules rules = new GenerationRules(id, generation, store, owner::changed);
+        GenerationRules rules = new GenerationRules(id, generation, store, owner);
         Replica replica = new Replica(options, store, rules, port, peers, this::fail);
         log.use(replica, generation.clusterId());
         String group = "c" + Long.toHexString(generation.clusterId()) + "-" + generation.number();

@@ -101,6 +101,12 @@ public interface Seat extends AutoCloseable {
         /** Why this instance has no cluster now; empty if it has one. */
         String waitsFor();
 
+        /** See {@link io.whatnot.core.engine.base.ReplicatedLog#whyFenced}. */
+        String whyFenced();
+
+        /** See {@link io.whatnot.core.embedded.ElasticNode.Condition#pause}. */
+        String pause();
+
         /** See {@link io.whatnot.core.embedded.ElasticNode.Condition#copies}. */
         int copies();
 

@@ -2,20 +2,28 @@ package io.whatnot.samples.demo;
 
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.NodeStatus;
+import io.whatnot.client.Tls;
 import io.whatnot.samples.demo.Journal.Increment;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.h2.tools.Server;
 
 /**
  * One instance of {@link Counter} grows to six. These are replaced one by one, two are killed, and the rest shrinks to one.
  * Ends with 0 if no increment was lost or doubled.
+ *
+ * <p>It is among the tests, so that the jar of the samples does not need H2.
  */
 public final class ElasticDemo {
     private static final int INSTANCES = 6;
@@ -26,29 +34,35 @@ public final class ElasticDemo {
 
     private final Stage stage;
     private final Path folder;
-    private final Iterator<String> freeEndpoints;
+    private final Connection database;
+    private final String url;
     /** The endpoints of the running instances by their names, the oldest first. */
     private final Map<String, String> running = new LinkedHashMap<>();
 
     private int started;
 
-    private ElasticDemo(Stage stage, Path folder) throws IOException {
+    private ElasticDemo(Stage stage, Path folder, Connection database, String url) {
         this.stage = stage;
         this.folder = folder;
-        this.freeEndpoints = FreeEndpoints.find(2 * INSTANCES).iterator();
+        this.database = database;
+        this.url = url;
     }
 
     /** Argument: an empty folder. */
-    public static void main(String[] arguments) throws IOException, InterruptedException {
+    public static void main(String[] arguments) throws IOException, InterruptedException, SQLException {
         boolean isRight;
-        try (Stage stage = new Stage()) {
-            isRight = new ElasticDemo(stage, Path.of(arguments[0])).run();
+        System.setProperty("h2.bindAddress", "127.0.0.1");
+        Server server = Server.createTcpServer("-tcpPort", "0", "-tcpDaemon").start();
+        try (Connection database = DriverManager.getConnection("jdbc:h2:mem:shop");
+                Stage stage = new Stage()) {
+            String url = "jdbc:h2:tcp://127.0.0.1:" + server.getPort() + "/mem:shop";
+            isRight = new ElasticDemo(stage, Path.of(arguments[0]), database, url).run();
         }
         System.exit(isRight ? 0 : 1);
     }
 
-    private boolean run() throws IOException, InterruptedException {
-        stage.say("one instance starts, and five more follow");
+    private boolean run() throws IOException, InterruptedException, SQLException {
+        stage.say("one instance starts, and five more follow; they find each other in a table of H2");
         while (running.size() < INSTANCES) {
             start();
         }
@@ -88,12 +102,25 @@ public final class ElasticDemo {
         return running.keySet().iterator().next();
     }
 
-    private void start() throws IOException, InterruptedException {
+    private void start() throws IOException, InterruptedException, SQLException {
         String name = "app-" + ++started;
-        String endpoint = freeEndpoints.next();
-        stage.start(name, Counter.class, folder.toString(), name, endpoint);
-        running.put(name, endpoint);
+        stage.start(name, Counter.class, folder.toString(), name, url);
         stage.await(() -> stage.said("counts, from").size() == started);
+        List<String> endpoints = select("name", "name like '%:%'");
+        endpoints.removeAll(running.values());
+        running.put(name, endpoints.get(0));
+    }
+
+    private List<String> select(String column, String condition) throws SQLException {
+        List<String> values = new ArrayList<>();
+        try (Statement statement = database.createStatement();
+                ResultSet rows =
+                        statement.executeQuery("select " + column + " from whatnot_peers where " + condition)) {
+            while (rows.next()) {
+                values.add(rows.getString(1));
+            }
+        }
+        return values;
     }
 
     private void stop(String name) throws InterruptedException {
@@ -103,9 +130,11 @@ public final class ElasticDemo {
     }
 
     /** Waits until the cluster has all its voters, so that two are a minority. Returns their names. */
-    private List<String> votersLeaderFirst() throws InterruptedException {
+    private List<String> votersLeaderFirst() throws InterruptedException, SQLException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(VOTERS_SECONDS_MAX);
-        try (NamespaceManager observer = NamespaceManager.connect(String.join(",", running.values()))) {
+        Tls tls = Tls.secret(select("content", "name = 'secret'").get(0));
+        try (NamespaceManager observer =
+                NamespaceManager.builder().tls(tls).connect(String.join(",", running.values()))) {
             while (System.nanoTime() - deadline < 0) {
                 List<String> voters = new ArrayList<>();
                 for (NodeStatus node : observer.nodes()) {

@@ -3,6 +3,7 @@ package io.whatnot.samples.demo;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.Peers;
 import io.whatnot.client.Put;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.Value;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.h2.jdbcx.JdbcDataSource;
 
 /** An instance of a service whose instances come and go, and are the cluster. All increment one counter under a lock. */
 final class Counter {
@@ -20,7 +22,7 @@ final class Counter {
 
     private Counter() {}
 
-    /** Arguments: the folder of the demonstration, its own name, and its own endpoint. Counts until SIGTERM, or until it is told anything. */
+    /** Arguments: the folder of the demonstration, its own name, and the URL of the database. Counts until SIGTERM, or until it is told anything. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Path folder = Path.of(arguments[0]);
         String name = arguments[1];
@@ -37,7 +39,10 @@ final class Counter {
             closed.join();
         }));
 
-        try (NamespaceManager whatnot = NamespaceManager.elastic("shop", new FolderPeers(folder, arguments[2]))) {
+        JdbcDataSource database = new JdbcDataSource();
+        database.setURL(arguments[2]);
+        try (NamespaceManager whatnot =
+                NamespaceManager.elastic("shop", Peers.jdbc(database).host("127.0.0.1"))) {
             Namespace shop = whatnot.namespace("shop");
             Journal journal = new Journal(folder);
             long first = increment(shop, journal, name);

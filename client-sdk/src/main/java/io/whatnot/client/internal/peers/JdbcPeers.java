@@ -1,0 +1,113 @@
+package io.whatnot.client.internal.peers;
+
+import io.whatnot.client.Peers;
+import io.whatnot.core.embedded.FenceTime;
+import io.whatnot.core.wire.CurrentSecret;
+import io.whatnot.core.wire.Endpoints;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** The options of {@code Peers.jdbc}. Each instance {@linkplain #open opens} a directory of its own with them. */
+public final class JdbcPeers implements Peers.Jdbc {
+    /** With the recovery that follows it, locks work again about 40 s after the crash of all instances. */
+    private static final Duration FENCE = Duration.ofSeconds(20);
+
+    private static final Pattern TABLE =
+            Pattern.compile("([A-Za-z_][A-Za-z0-9_]{0,62}\\.)?[A-Za-z_][A-Za-z0-9_]{0,62}");
+
+    private final DataSource database;
+    private final String table;
+    private final @Nullable String host;
+    private final Duration fence;
+
+    private JdbcPeers(DataSource database, String table, @Nullable String host, Duration fence) {
+        this.database = database;
+        this.table = table;
+        this.host = host;
+        this.fence = fence;
+    }
+
+    /** See {@link Peers#jdbc}. */
+    public static Peers.Jdbc of(DataSource database) {
+        return new JdbcPeers(
+                Objects.requireNonNull(database, "database must not be null"), "whatnot_peers", null, FENCE);
+    }
+
+    @Override
+    public Peers.Jdbc table(String name) {
+        String stripped = Objects.requireNonNull(name, "name must not be null").strip();
+        if (!TABLE.matcher(stripped).matches()) {
+            throw new IllegalArgumentException("the table is named \"" + name + "\". Use at most 63 letters, digits and"
+                    + " underscores, with a letter first; a schema and a dot may come before them");
+        }
+        return new JdbcPeers(database, stripped, host, fence);
+    }
+
+    @Override
+    public Peers.Jdbc host(String name) {
+        String stripped = Objects.requireNonNull(name, "host must not be null").strip();
+        String bracketed = stripped.contains(":") && !stripped.startsWith("[") ? "[" + stripped + "]" : stripped;
+        if (!Endpoints.isOne(bracketed + ":1")) {
+            throw new IllegalArgumentException("the host is \"" + name + "\". Write a name or an IP address without a"
+                    + " port, such as 127.0.0.1. To choose the port too, set WHATNOT_ADDRESS to host:port");
+        }
+        return new JdbcPeers(database, table, Endpoints.host(Endpoints.checked(bracketed + ":1")), fence);
+    }
+
+    @Override
+    public Peers.Jdbc fenceAfter(Duration time) {
+        return new JdbcPeers(database, table, host, FenceTime.checked(time));
+    }
+
+    @Override
+    public Optional<Duration> fencedAfter() {
+        return Optional.of(fence);
+    }
+
+    /** Does not name the table, which instances may write with and without its schema. */
+    @Override
+    public String service() {
+        return "the instances in its database";
+    }
+
+    /** Its ports are free now. Another process may yet take them first. */
+    @Override
+    public String ownEndpoint() throws IOException {
+        return OwnAddress.withFreePorts(host != null ? host : OwnAddress.host(new SystemNetwork()));
+    }
+
+    @Override
+    public List<String> endpoints() {
+        throw new IllegalStateException(
+                "Peers.jdbc(...) can't be wrapped, because it needs the cluster's name. Pass it to Whatnot as it is");
+    }
+
+    /**
+     * Returns the platform of one instance. It does nothing until it is used.
+     *
+     * @param secret follows the table's secret; null if the instance has its own, or no TLS
+     * @param threads runs each task on a thread of its own
+     */
+    public JdbcDirectory open(
+            String cluster, String endpoint, @Nullable CurrentSecret secret, Executor threads, RandomGenerator random) {
+        PeerTable rows = new PeerTable(new KeptConnection(database, threads), table, cluster, random);
+        return new JdbcDirectory(this, rows, endpoint, secret);
+    }
+
+    String tableName() {
+        return table;
+    }
+
+    @Override
+    public String toString() {
+        return "the instances in the table " + table;
+    }
+}

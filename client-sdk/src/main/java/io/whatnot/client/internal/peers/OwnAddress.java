@@ -1,0 +1,77 @@
+package io.whatnot.client.internal.peers;
+
+import io.whatnot.core.wire.Endpoints;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Chooses an endpoint for an instance whose platform gives it none. */
+final class OwnAddress {
+    private static final int PORT_MIN = 7400;
+    private static final int PORT_MAX = 7599;
+
+    private OwnAddress() {}
+
+    /** The address of the default route. Without one it is any address that other machines may reach, or else loopback. */
+    static String host(Network network) throws IOException {
+        // These are reserved for examples, so only a default route leads to them.
+        Stream<InetAddress> routed = Stream.of(
+                        InetAddress.getByName("203.0.113.1"), InetAddress.getByName("2001:db8::1"))
+                .flatMap(target -> network.sourceFor(target).stream());
+        Stream<InetAddress> others =
+                network.ownAddresses().stream().sorted(Comparator.comparing(each -> !(each instanceof Inet4Address)));
+        return Stream.concat(routed, others)
+                .filter(each -> !each.isLoopbackAddress() && !each.isLinkLocalAddress())
+                .findFirst()
+                .orElse(InetAddress.getLoopbackAddress())
+                .getHostAddress();
+    }
+
+    /** After the first pair of ports the order is random, so that instances that start together rarely meet twice. */
+    static String withFreePorts(String host) throws IOException {
+        List<String> endpoints = new ArrayList<>();
+        for (int port = PORT_MIN; port < PORT_MAX; port += 2) {
+            endpoints.add(Instances.endpoint(host.replaceAll("[\\[\\]]", ""), port));
+        }
+        Collections.shuffle(endpoints.subList(1, endpoints.size()));
+        InetAddress address = InetAddress.getByName(host);
+        try {
+            bind(address, 0);
+        } catch (IOException e) {
+            throw new UnknownAddressException(
+                    "it can't listen at " + host + " (" + e.getMessage() + "). Name a host of this machine", e);
+        }
+        return endpoints.stream()
+                .filter(OwnAddress::isFree)
+                .findFirst()
+                .orElseThrow(() -> new UnknownAddressException(
+                        "no two ports from " + PORT_MIN + " to " + PORT_MAX + " are free at " + host
+                                + ". Set the variable WHATNOT_ADDRESS to host:port, where the port and the next are free",
+                        null));
+    }
+
+    /** Tries the second port first, because a running instance never lets go of that one. */
+    private static boolean isFree(String endpoint) {
+        try {
+            InetAddress address = InetAddress.getByName(Endpoints.host(endpoint));
+            bind(address, Endpoints.port(endpoint) + 1);
+            bind(address, Endpoints.port(endpoint));
+            return true;
+        } catch (IOException taken) {
+            return false;
+        }
+    }
+
+    private static void bind(InetAddress address, int port) throws IOException {
+        try (ServerSocket socket = new ServerSocket()) {
+            socket.bind(new InetSocketAddress(address, port));
+        }
+    }
+}

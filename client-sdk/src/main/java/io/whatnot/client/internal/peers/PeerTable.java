@@ -1,0 +1,182 @@
+package io.whatnot.client.internal.peers;
+
+import java.io.IOException;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/** The rows of one cluster in the table. The statements are the same for all databases, and none reads a clock. */
+final class PeerTable {
+    private static final int ATTEMPTS = 3;
+
+    /** @param version random, and new with each write */
+    record Row(String name, long version, String content) {}
+
+    private final KeptConnection connection;
+    private final String table;
+    private final String cluster;
+    private final RandomGenerator random;
+
+    PeerTable(KeptConnection connection, String table, String cluster, RandomGenerator random) {
+        this.random = random;
+        this.connection = connection;
+        this.table = table;
+        this.cluster = cluster;
+    }
+
+    String cluster() {
+        return cluster;
+    }
+
+    private String creation() {
+        return "create table if not exists " + table
+                + " (cluster_name varchar(63) not null, name varchar(300) not null,"
+                + " version bigint not null, content text not null, primary key (cluster_name, name))";
+    }
+
+    Optional<Row> read(String name) throws IOException {
+        return select("and name = ?", 1, cluster, name).stream().findAny();
+    }
+
+    /** Rows with content come first, so the limit cuts only those without. */
+    List<Row> readAll(int limit) throws IOException {
+        return select("order by length(content) desc", limit, cluster);
+    }
+
+    private List<Row> select(String rest, int limit, Object... parameters) throws IOException {
+        String sql = "select cluster_name, name, version, content from " + table + " where cluster_name = ? " + rest;
+        return execute(sql, statement -> rows(statement, limit), parameters);
+    }
+
+    private List<Row> rows(PreparedStatement statement, int limit) throws SQLException {
+        statement.setMaxRows(limit);
+        List<Row> rows = new ArrayList<>();
+        try (ResultSet found = statement.executeQuery()) {
+            while (found.next()) {
+                String its = found.getString(1).strip();
+                if (!its.equals(cluster)) {
+                    throw new OtherCaseException(its);
+                }
+                rows.add(new Row(found.getString(2), found.getLong(3), found.getString(4)));
+            }
+        }
+        return rows;
+    }
+
+    /** MySQL and MariaDB usually compare texts without regard to case. */
+    private static final class OtherCaseException extends SQLException {
+        private static final long serialVersionUID = 1;
+
+        OtherCaseException(String cluster) {
+            super(cluster);
+        }
+    }
+
+    /** Returns false if there is such a row. */
+    boolean insert(String name, String content) throws IOException {
+        String sql = "insert into " + table + " (cluster_name, name, version, content) values (?, ?, ?, ?)";
+        return execute(sql, PeerTable::inserts, cluster, name, newVersion(), content);
+    }
+
+    private static boolean inserts(PreparedStatement statement) throws SQLException {
+        try {
+            return statement.executeUpdate() == 1;
+        } catch (SQLException e) {
+            if (SqlFailure.isDuplicate(e)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** Returns false unless the row has that version. */
+    boolean replace(String name, long version, String content) throws IOException {
+        String sql =
+                "update " + table + " set version = ?, content = ? where cluster_name = ? and name = ? and version = ?";
+        return execute(sql, PreparedStatement::executeUpdate, newVersion(), content, cluster, name, version) == 1;
+    }
+
+    /** Gives the row a new version. Returns false if there is none. */
+    boolean touch(String name) throws IOException {
+        String sql = "update " + table + " set version = ? where cluster_name = ? and name = ?";
+        return execute(sql, PreparedStatement::executeUpdate, newVersion(), cluster, name) == 1;
+    }
+
+    void delete(Collection<String> names) throws IOException {
+        Object[] parameters = Stream.concat(Stream.of(cluster), names.stream()).toArray();
+        execute(deletion(names.size()), PreparedStatement::executeUpdate, parameters);
+    }
+
+    /** Deletes the row if that is possible at once, and returns the connection. */
+    void deleteAndClose(String name) {
+        connection.closeAfter(deletion(1), cluster, name);
+    }
+
+    private String deletion(int names) {
+        return "delete from " + table + " where cluster_name = ? and name in ("
+                + String.join(", ", Collections.nCopies(names, "?")) + ")";
+    }
+
+    private long newVersion() {
+        return random.nextLong(Long.MAX_VALUE);
+    }
+
+    /** A missing table is created. That can fail because another instance does the same, so the statement decides. */
+    private <T> T execute(String sql, KeptConnection.Use<T> use, Object... parameters) throws IOException {
+        String whyNotCreated = "";
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return connection.execute(sql, use, parameters);
+            } catch (SQLException e) {
+                if (attempt == ATTEMPTS || !(SqlFailure.lacksTable(e) || SqlFailure.hasLostRace(e))) {
+                    throw new IOException(explain(e, whyNotCreated), e);
+                }
+                whyNotCreated = SqlFailure.lacksTable(e) ? create() : "";
+            }
+        }
+    }
+
+    /** Returns why it has failed; empty if it has not. */
+    private String create() throws IOException {
+        try {
+            connection.execute(creation(), PreparedStatement::executeUpdate);
+            return "";
+        } catch (SQLException e) {
+            return SqlFailure.text(e);
+        }
+    }
+
+    private String explain(SQLException failure, String whyNotCreated) {
+        String said = " (" + SqlFailure.text(failure) + "). ";
+        if (failure instanceof OtherCaseException) {
+            return "the table " + table + " has a cluster \"" + failure.getMessage()
+                    + "\", which this database can't tell" + " from \"" + cluster
+                    + "\". Use names that differ in more than their case";
+        }
+        if (SqlFailure.lacksTable(failure)) {
+            return "the table " + table + " is missing, and can't be created (" + whyNotCreated
+                    + "). Let a user with the" + " right to do so run: " + creation();
+        }
+        if (SqlFailure.isReadOnly(failure)) {
+            return "the database is read-only" + said + "Connect to the primary, and not to a replica";
+        }
+        if (SqlFailure.isTimeout(failure)) {
+            return "the database is too slow" + said + "Check its load, and that no transaction locks the table "
+                    + table;
+        }
+        if (SqlFailure.isOfConnection(failure)) {
+            return "the connection to the database has failed" + said
+                    + "Check that it runs, and that this machine reaches it";
+        }
+        return "the database refuses a statement on the table " + table + said
+                + "Check that the user may select, insert,"
+                + " update and delete there, and that the table was made by: " + creation();
+    }
+}

@@ -1,0 +1,78 @@
+package io.whatnot.node.members.elastic;
+
+import io.whatnot.core.embedded.FenceTime;
+import io.whatnot.core.model.ReadableDuration;
+import io.whatnot.core.platform.Platform;
+import java.time.Duration;
+
+/**
+ * This instance's promise to serve as a leader only for a fixed time after a renewal of the record was sent. Each write of
+ * the record is a renewal, also one by an earlier leader. {@link FenceWatch} is the side of those who rely on the promise.
+ */
+final class Fence {
+    private final Loop loop;
+    private final long millis;
+    private volatile long renewedAt;
+    private volatile String obstacle = "";
+
+    Fence(Loop loop, Platform platform, boolean hasRecord) {
+        this.loop = loop;
+        this.millis = platform.fencedAfter()
+                .map(FenceTime::checked)
+                .map(Duration::toMillis)
+                .orElse(0L);
+        this.renewedAt = loop.longAgo();
+        if (exists() && !hasRecord) {
+            throw new IllegalArgumentException("a fence needs a record, but Peers.recordOf(...) is empty for "
+                    + platform.service() + ". Implement recordOf, or remove fencedAfter");
+        }
+    }
+
+    /** A time by one clock, as the longest that another can show for it. Each may be wrong by 1 %. */
+    static long withDrift(long millis) {
+        return millis + millis / 32;
+    }
+
+    boolean exists() {
+        return millis != 0;
+    }
+
+    /** 0 if there is no fence. */
+    long millis() {
+        return millis;
+    }
+
+    /** The time since the last successful renewal was sent. */
+    long ageMillis() {
+        return loop.now() - renewedAt;
+    }
+
+    boolean isDue() {
+        return exists() && ageMillis() >= millis / 5;
+    }
+
+    /** This instance has sent a write at that time, and it has succeeded. */
+    void renewed(long sentAt) {
+        renewedAt = Math.max(renewedAt, sentAt);
+        obstacle = "";
+    }
+
+    /** The leader has named this age in its answer to a request that was sent at that time. */
+    void inherit(long askedAt, long ageMillis) {
+        renewedAt = Math.max(renewedAt, askedAt - withDrift(ageMillis));
+    }
+
+    void failed(String why) {
+        obstacle = why;
+    }
+
+    /** Why this instance must not serve as a leader now; empty if it may. For any thread. */
+    String whyClosed() {
+        if (!exists() || ageMillis() < millis) {
+            return "";
+        }
+        String why = obstacle;
+        return "the cluster pauses until its leader can renew the cluster's record, which it must do every "
+                + ReadableDuration.ofMillis(millis) + (why.isEmpty() ? "" : ": " + why);
+    }
+}

@@ -1,0 +1,50 @@
+package io.whatnot.node.members.elastic;
+
+import io.whatnot.core.model.ReadableDuration;
+import java.util.Set;
+
+/**
+ * The grounds of a record with a fence: it has stood still for the fence's time, or no absent voter matters. The platform is
+ * not asked for proofs, so a false one does no harm.
+ */
+final class FenceGrounds implements Grounds {
+    private final RecordedVoters voters;
+    private final FenceWatch watch;
+    private final long fenceMillis;
+
+    FenceGrounds(RecordedVoters voters, FenceWatch watch, long fenceMillis) {
+        this.voters = voters;
+        this.watch = watch;
+        this.fenceMillis = fenceMillis;
+    }
+
+    @Override
+    public Set<String> concerned() {
+        return voters.endpoints();
+    }
+
+    @Override
+    public String objection(ReachedInstances reached) {
+        if (watch.hasRunOut(fenceMillis)) {
+            return "";
+        }
+        String stranger = voters.ofOtherService(voter -> false);
+        if (!stranger.isEmpty()) {
+            return stranger;
+        }
+        String goesOn = "The cluster goes on by itself when its record has not changed for "
+                + ReadableDuration.ofMillis(fenceMillis);
+        if (voters.areBehind(reached)) {
+            return "the cluster's record is missing, or is older than the instances' data. " + goesOn;
+        }
+        String absent = voters.describeAbsent(reached, voter -> false, voter -> "");
+        if (absent.isEmpty()) {
+            return "";
+        }
+        return watch.seesRenewals(fenceMillis)
+                ? "the cluster has a leader, which renews its record, but this instance does not reach these voters: "
+                        + absent + ". Check the network between the instances. If an address is wrong, set the variable"
+                        + " WHATNOT_ADDRESS in that instance"
+                : "these voters do not answer: " + absent + ". " + goesOn;
+    }
+}

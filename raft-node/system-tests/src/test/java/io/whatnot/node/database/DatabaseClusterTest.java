@@ -1,0 +1,235 @@
+package io.whatnot.node.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.whatnot.client.Consistency;
+import io.whatnot.client.LeaseContext;
+import io.whatnot.client.Namespace;
+import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.NodeStatus;
+import io.whatnot.client.Put;
+import io.whatnot.client.Tls;
+import io.whatnot.client.WhatnotException;
+import io.whatnot.core.model.Token;
+import io.whatnot.core.model.Value;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Instances in this process that find each other in a database. */
+@Timeout(300)
+final class DatabaseClusterTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    private record Instance(NamespaceManager manager, DatabaseLink link) {
+        Namespace app() {
+            return manager.namespace("app");
+        }
+    }
+
+    private final TestDatabase database;
+    private final List<Instance> running = new CopyOnWriteArrayList<>();
+    private Duration fence = Duration.ofSeconds(20);
+    private Duration requestTimeout = PATIENCE;
+
+    DatabaseClusterTest() throws SQLException {
+        database = new TestDatabase();
+    }
+
+    @AfterEach
+    void close() throws SQLException {
+        stopAll();
+        database.close();
+    }
+
+    private Instance start() {
+        return start(new DatabaseLink(database.pool()));
+    }
+
+    private Instance start(DatabaseLink link) {
+        NamespaceManager manager = NamespaceManager.builder()
+                .cluster("shop")
+                .requestTimeout(requestTimeout)
+                .withPeers(database.peers(link.source).fenceAfter(fence))
+                .build();
+        Instance instance = new Instance(manager, link);
+        running.add(instance);
+        return instance;
+    }
+
+    /** The first one leads. */
+    private void startVoters(int count) {
+        Instance first = start();
+        await().atMost(PATIENCE).until(() -> first.manager.readiness().isReady());
+        for (int i = 1; i < count; i++) {
+            start();
+        }
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(running.get(0).manager.admin().members())
+                        .filteredOn(member -> member.role().equals("voter"))
+                        .hasSize(count));
+    }
+
+    private void stopAll() {
+        running.forEach(instance -> instance.link.isCut = false);
+        running.stream()
+                .map(instance -> CompletableFuture.runAsync(instance.manager::close, task -> new Thread(task).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
+        running.clear();
+    }
+
+    private List<String> listed() throws SQLException {
+        return database.column("name", "name like '%:%'");
+    }
+
+    private static long count(Instance instance) throws InterruptedException {
+        try (LeaseContext lock = instance.app().lease("/count").acquire()) {
+            long next = instance.app()
+                            .get("/count")
+                            .map(count -> Long.parseLong(count.value().text()))
+                            .orElse(0L)
+                    + 1;
+            instance.app()
+                    .put("/count", Value.of(Long.toString(next)), Put.with().lease(lock));
+            return next;
+        }
+    }
+
+    @Test
+    void instancesFindPortsASecretAndEachOther() throws Exception {
+        assertThat(count(start())).isEqualTo(1);
+        assertThat(count(start())).isEqualTo(2);
+        assertThat(listed()).hasSize(2);
+
+        String secret = database.column("content", "name = 'secret'").get(0);
+        try (NamespaceManager operator =
+                        NamespaceManager.builder().tls(Tls.secret(secret)).connect(listed().get(1));
+                NamespaceManager stranger = NamespaceManager.builder()
+                        .requestTimeout(Duration.ofSeconds(1))
+                        .connect(listed().get(0))) {
+            assertThat(operator.namespace("app").get("/count")).isPresent();
+            assertThatThrownBy(() -> stranger.namespace("app").get("/count")).isInstanceOf(WhatnotException.class);
+        }
+    }
+
+    @Test
+    void afterAnOrderlyEndTheNextInstanceWaitsForNeitherTheFenceNorARecovery() throws Exception {
+        fence = Duration.ofMinutes(10);
+        Instance first = start();
+        Token token = first.app().lease("/lock").acquire().token();
+        stopAll();
+        assertThat(listed()).isEmpty();
+        assertThat(first.link.connections).hasValue(0);
+
+        assertThat(start().app().lease("/lock").acquire().token()).isGreaterThan(token);
+        assertThat(database.column("content", "name = 'record'").get(0)).doesNotContain("recovery_millis");
+    }
+
+    @Test
+    void aLockSendsNoStatement() throws Exception {
+        fence = Duration.ofMinutes(10);
+        Instance instance = start();
+        count(instance);
+        instance.link.isCut = true;
+
+        for (int i = 2; i < 100; i++) {
+            assertThat(count(instance)).isEqualTo(i);
+        }
+    }
+
+    @Test
+    void anInstanceStartsWhileItsDatabaseIsDownAndSaysSo() throws Exception {
+        count(start());
+        DatabaseLink link = new DatabaseLink(database.pool());
+        link.isCut = true;
+        Instance late = start(link);
+
+        await().untilAsserted(() -> assertThat(late.manager.health().problem().orElse(""))
+                .contains("can't connect to the database", "Connection refused"));
+        assertThat(late.manager.readiness().problem()).isPresent();
+        link.isCut = false;
+        assertThat(count(late)).isEqualTo(2);
+    }
+
+    @Test
+    @Tag("slow")
+    void theClusterPausesWithoutItsDatabaseAndItsTimeStandsStill() throws Exception {
+        fence = Duration.ofSeconds(5);
+        requestTimeout = Duration.ofSeconds(3);
+        startVoters(3);
+        Instance one = running.get(0);
+        LeaseContext held = one.app().lease("/held").acquire();
+        one.app().put("/alive", Value.of("x"), Put.with().ttl(Duration.ofSeconds(15)));
+
+        running.forEach(instance -> instance.link.isCut = true);
+        for (Instance each : running) {
+            await().untilAsserted(() ->
+                    assertThat(each.manager.health().problem().orElse("")).contains("the cluster pauses", "database"));
+            assertThatThrownBy(() -> each.app().put("/x", Value.of("x"))).hasMessageContaining("the cluster pauses");
+            assertThatThrownBy(() -> each.app().get("/alive", Consistency.LINEARIZABLE))
+                    .isInstanceOf(WhatnotException.class);
+        }
+        await().during(Duration.ofSeconds(2)).until(() -> !held.isHeld());
+        running.forEach(instance -> instance.link.isCut = false);
+
+        await().ignoreExceptions().until(() -> count(running.get(1)) > 0);
+        assertThat(running.get(1).app().get("/alive", Consistency.LINEARIZABLE)).isPresent();
+        assertThat(database.column("content", "name = 'record'").get(0)).contains("  number: 1\n");
+    }
+
+    @Test
+    @Tag("slow")
+    void aLeaderThatLosesTheDatabaseHandsOver() throws Exception {
+        fence = Duration.ofSeconds(8);
+        startVoters(3);
+        String old = leader();
+        running.subList(0, 2).forEach(instance -> instance.link.isCut = true);
+
+        await().ignoreExceptions()
+                .until(() ->
+                        !leader().equals(old) && running.get(0).manager.health().isHealthy());
+        int before = running.get(2).link.statements.get();
+        await().until(() ->
+                count(running.get(0)) > 0 && running.get(2).link.statements.get() > before + 12);
+    }
+
+    private String leader() throws InterruptedException {
+        return running.get(0).manager.nodes().stream()
+                .filter(node -> node.role().equals("leader"))
+                .map(NodeStatus::endpoint)
+                .findAny()
+                .orElseThrow();
+    }
+
+    @Test
+    @Tag("slow")
+    void twentyInstancesThatStartAtOnceCountToTwenty() throws Exception {
+        List<CompletableFuture<Long>> counts = Stream.generate(() -> CompletableFuture.supplyAsync(
+                        () -> {
+                            try {
+                                return count(start());
+                            } catch (InterruptedException e) {
+                                throw new AssertionError(e);
+                            }
+                        },
+                        task -> new Thread(task).start()))
+                .limit(20)
+                .toList();
+
+        assertThat(counts.stream().map(CompletableFuture::join))
+                .doesNotHaveDuplicates()
+                .contains(1L, 20L);
+        assertThat(listed()).hasSize(20);
+    }
+}
