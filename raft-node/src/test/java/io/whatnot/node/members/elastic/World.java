@@ -24,6 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Instances, their network and their platform on a virtual clock. Checks each commit against all earlier ones. */
 @SuppressWarnings("NullAway") // what does not exist yet is null
@@ -63,6 +64,7 @@ final class World {
     Duration grace;
 
     /** The fence of the instances that start from now on; null for none. */
+    @Nullable
     Duration fence;
 
     /** The list, if the instances keep it themselves; otherwise null. */

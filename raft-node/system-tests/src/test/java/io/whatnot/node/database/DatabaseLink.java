@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /** The way of one instance to its database. It counts statements, and can be cut. */
 final class DatabaseLink {
@@ -15,7 +16,7 @@ final class DatabaseLink {
     final DataSource source;
     volatile boolean isCut;
     /** The real connection that was given out last. */
-    volatile Connection latest;
+    volatile @Nullable Connection latest;
 
     DatabaseLink(DataSource real) {
         this.source = watched(DataSource.class, real);

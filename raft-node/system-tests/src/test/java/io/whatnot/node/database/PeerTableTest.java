@@ -22,6 +22,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -199,7 +200,7 @@ final class PeerTableTest {
                 new DriverDataSource(database.url, null, new Properties(), "shop", TestDatabase.PASSWORD));
         JdbcDirectory directory = open(link.source);
         directory.endpoints();
-        link.latest.close();
+        Objects.requireNonNull(link.latest).close();
         assertThat(directory.endpoints()).containsExactly(OWN);
 
         link.isCut = true;
