@@ -50,6 +50,7 @@ final class DocumentedCommandsTest {
             Map.entry("scripts/check-api", "builds the jars of a release; CI runs it"),
             Map.entry("scripts/check-apiserver", "needs the programs of Kubernetes"),
             Map.entry("scripts/check-database", "needs PostgreSQL; CI runs a part of it"),
+            Map.entry("scripts/check-jdbc", "needs PostgreSQL and MariaDB; CI runs it"),
             Map.entry("scripts/check-dns", "runs for minutes"),
             Map.entry("scripts/check-elastic", "runs for minutes"),
             Map.entry("scripts/check-etcd", "needs a real etcd"),
