@@ -226,6 +226,30 @@ final class SeatTest {
         assertThat(one.seat.hasSession(session)).isFalse();
     }
 
+    @Test
+    void aFencedLeaderAnswersNoChangeAndNoReadNotEvenThroughAnotherMember() throws Exception {
+        Place leader = new Place().lead(FIRST);
+        Place learner = leader.add(Change.ADD_LEARNER, new Place(), FIRST);
+        for (Place asked : List.of(leader, learner)) {
+            try (NamespaceManager client = NamespaceManager.builder()
+                    .followLeader(false)
+                    .requestTimeout(Duration.ofSeconds(2))
+                    .connect(asked.endpoint)) {
+                Namespace app = client.namespace("app");
+                soon().ignoreExceptions().untilAsserted(() -> app.put("/a", Value.of("before")));
+
+                leader.whyFenced = "the record is away";
+                var put = app.putAsync("/b", Value.of("fenced"), Put.with());
+                assertThatThrownBy(() -> app.get("/a", Consistency.LINEARIZABLE))
+                        .hasMessageContaining("UNAVAILABLE");
+                assertThatThrownBy(put::get).hasMessageContaining("UNAVAILABLE");
+                leader.whyFenced = "";
+            }
+        }
+        assertThat(leader.connect().namespace("app").get("/b", Consistency.LINEARIZABLE))
+                .isEmpty();
+    }
+
     /** The heap is still full when JRaft describes the error. */
     private static final class LastingError extends OutOfMemoryError {
         private static final long serialVersionUID = 1;

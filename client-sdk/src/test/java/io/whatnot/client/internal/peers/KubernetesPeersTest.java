@@ -4,6 +4,7 @@ import static io.whatnot.client.internal.peers.FakeNetwork.addresses;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.whatnot.client.Peers;
@@ -80,6 +81,15 @@ final class KubernetesPeersTest {
         variables.put("WHATNOT_ADDRESS", "10.0.0.1:7500");
         assertThat(peers().endpoints()).containsExactly("10.0.0.1:7500");
         assertThat(peers().port(7600).endpoints()).containsExactly("10.0.0.1:7600");
+    }
+
+    @Test
+    void thereIsAFenceOnlyOnRequestAndOtherOptionsKeepIt() {
+        assertThat(peers().fencedAfter()).isEmpty();
+        assertThat(peers().fenceAfter(Duration.ofSeconds(30)).port(7600).fencedAfter())
+                .contains(Duration.ofSeconds(30));
+        assertThatThrownBy(() -> peers().fenceAfter(Duration.ofSeconds(1)))
+                .hasMessageContaining("from 5 seconds to 10 minutes");
     }
 
     @Test

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -109,16 +108,17 @@ final class Departure {
             }
             loop.after(POLL_MILLIS, () -> check(over));
         } else {
-            others.list().exceptionally(failure -> Set.of()).thenAccept(listed -> {
-                if (isFree()
-                        && steward.get()
-                                .filter(it -> listed.stream().anyMatch(it::isNewcomer))
-                                .isEmpty()) {
+            others.listNewcomers(this::isNewcomer).thenAccept(newcomers -> {
+                if (isFree() && newcomers.isEmpty()) {
                     over.complete(true);
                 }
                 loop.after(LIST_MILLIS, () -> check(over));
             });
         }
+    }
+
+    private boolean isNewcomer(String endpoint) {
+        return steward.get().filter(it -> it.isNewcomer(endpoint)).isPresent();
     }
 
     /** Otherwise voters that leave would wait for this instance as long as the platform lists it. */

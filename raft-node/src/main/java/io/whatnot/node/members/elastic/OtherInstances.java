@@ -3,6 +3,7 @@ package io.whatnot.node.members.elastic;
 import io.whatnot.core.embedded.Directory;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.core.wire.Endpoints;
+import io.whatnot.core.wire.StreamFailure.Reason;
 import io.whatnot.node.members.elastic.seat.InstanceCalls;
 import io.whatnot.node.members.elastic.seat.MemberId;
 import io.whatnot.node.raft.v1.ElasticMessages.InstanceRequest;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -68,6 +70,24 @@ final class OtherInstances {
                         .map(endpoint -> Endpoints.checked(String.valueOf(endpoint)))
                         .limit(LISTED_MAX)
                         .collect(Collectors.toCollection(TreeSet::new)));
+    }
+
+    /**
+     * The listed instances that may follow a voter; empty if the list fails. An instance enters a directory only when it
+     * listens, so one that refuses connections has crashed, and is not still starting.
+     */
+    CompletableFuture<Set<String>> listNewcomers(Predicate<String> isNewcomer) {
+        return list().exceptionally(failure -> Set.of()).thenCompose(listed -> {
+            Set<String> newcomers = listed.stream().filter(isNewcomer).collect(Collectors.toCollection(TreeSet::new));
+            return ask(hasDirectory() ? newcomers : Set.of(), report -> {}).thenApply(asked -> {
+                asked.problems().forEach((endpoint, why) -> {
+                    if (why.reason() == Reason.NOBODY_LISTENS) {
+                        newcomers.remove(endpoint);
+                    }
+                });
+                return newcomers;
+            });
+        });
     }
 
     /** Whether the instances keep the list themselves. */

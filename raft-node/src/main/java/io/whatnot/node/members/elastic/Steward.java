@@ -54,7 +54,7 @@ final class Steward {
 
     private Plan.@Nullable Step underWay;
 
-    /** The platform's list, while voters wait for newcomers; null until it has come. */
+    /** The newcomers in the platform's list, while voters wait for them; null until it has come. */
     private @Nullable Set<String> listed;
 
     private boolean isListing;
@@ -333,7 +333,7 @@ final class Steward {
         }
         if (!isListing) {
             isListing = true;
-            others.list().exceptionally(failure -> Set.of()).thenAccept(endpoints -> {
+            others.listNewcomers(this::isNewcomer).thenAccept(endpoints -> {
                 listed = endpoints;
                 loop.after(TICK_MILLIS, () -> isListing = false);
                 act();

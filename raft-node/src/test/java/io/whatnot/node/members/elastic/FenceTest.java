@@ -271,4 +271,17 @@ class FenceTest {
         hasty.fence = Duration.ofMillis(20);
         assertThatThrownBy(hasty::start).hasMessageContaining("from 5 seconds to 10 minutes");
     }
+
+    @Test
+    void thoseWhoLeaveDoNotWaitForTheRowOfAProcessThatHasCrashed() {
+        World world = with(4);
+        aFollower(world).kill();
+        world.pass(5_000);
+        List<SimulatedInstance> rest = world.running().toList();
+        assertThat(world.directory).hasSize(4);
+
+        rest.forEach(SimulatedInstance::stop);
+        assertThat(world.passUntil(() -> rest.stream().allMatch(it -> it.hasEnded)))
+                .isLessThan(3_000);
+    }
 }
