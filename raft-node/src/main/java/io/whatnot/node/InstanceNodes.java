@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Gives each seat of an instance a {@link WhatnotNode}, and has what they share: settings, keys and the temporary folder. */
 final class InstanceNodes implements ElasticHost.Nodes {
     private final NodeConfig config;
+    private final TemporaryFolder folder;
     private final @Nullable Consumer<AuditRecord> audit;
     private final int levelMax;
     private final @Nullable CurrentSecret secret;
@@ -42,11 +43,11 @@ final class InstanceNodes implements ElasticHost.Nodes {
             int levelMax,
             @Nullable CurrentSecret secret)
             throws IOException {
-        Path folder = TemporaryFolder.createIn(InstanceSettings.parentFolder(settings));
+        TemporaryFolder folder = TemporaryFolder.createIn(InstanceSettings.parentFolder(settings));
         try {
-            return new InstanceNodes(read(settings, folder), audit, levelMax, secret);
+            return new InstanceNodes(read(settings, folder.path()), folder, audit, levelMax, secret);
         } catch (IOException | RuntimeException | Error e) {
-            TemporaryFolder.delete(folder);
+            folder.close();
             throw e;
         }
     }
@@ -60,10 +61,15 @@ final class InstanceNodes implements ElasticHost.Nodes {
     }
 
     private InstanceNodes(
-            NodeConfig config, @Nullable Consumer<AuditRecord> audit, int levelMax, @Nullable CurrentSecret secret)
+            NodeConfig config,
+            TemporaryFolder folder,
+            @Nullable Consumer<AuditRecord> audit,
+            int levelMax,
+            @Nullable CurrentSecret secret)
             throws IOException {
         WhatnotNode.checkSurroundings(config);
         this.config = config;
+        this.folder = folder;
         this.audit = audit;
         this.levelMax = levelMax;
         this.secret = secret;
@@ -122,7 +128,7 @@ final class InstanceNodes implements ElasticHost.Nodes {
     @Override
     public void close() {
         closeTlsFiles();
-        TemporaryFolder.delete(config.data());
+        folder.close();
     }
 
     private void closeTlsFiles() {
