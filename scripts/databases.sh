@@ -44,7 +44,7 @@ start_mysql() {
   PATH=$PATH:/usr/sbin
   command -v "$server" >/dev/null || die "$server is not on the PATH. Install the package $1-server of Debian or conda-forge."
   database_folder "$1"
-  options=(--no-defaults "--datadir=$folder/data" --innodb-log-file-size=8M --innodb-flush-log-at-trx-commit=0)
+  options=(--no-defaults "--datadir=$folder/data" --loose-innodb-log-file-size=8M --innodb-flush-log-at-trx-commit=0)
   case $1 in
     mariadb) "${as_owner[@]}" mariadb-install-db "${options[@]}" --skip-test-db ;;
     mysql) "${as_owner[@]}" mysqld "${options[@]}" --initialize-insecure ;;

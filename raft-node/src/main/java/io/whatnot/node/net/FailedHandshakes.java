@@ -93,7 +93,10 @@ final class FailedHandshakes {
                             + " is none, set the peer's clock");
         } else if (telling instanceof CertificateException
                 || REFUSAL.matcher(text).find()) {
-            warn(host, "one side does not accept the certificate of the other (" + text + ")" + ADVICE);
+            warn(
+                    host,
+                    "one side does not accept the certificate of the other (" + text + ")" + ADVICE
+                            + ". With Peers.jdbc this is harmless at the start, until the instance has read the secret");
         }
     }
 

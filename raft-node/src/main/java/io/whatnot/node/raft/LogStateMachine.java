@@ -254,7 +254,7 @@ final class LogStateMachine extends StateMachineAdapter {
 
     private void adviseIfLeadersChangeOften(long term) {
         String advice = changes.leaderIn(term, System.nanoTime());
-        if (advice != null) {
+        if (advice != null && rules.whyFenced().isEmpty()) { // leaders that can't renew the record take turns
             LOG.warn(advice);
         }
     }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         name = "status",
         mixinStandardHelpOptions = true,
         description =
-                "Shows the nodes, the leader, and the amount of data. Exit code 1 if no leader answers, or the cluster is recovering.")
+                "Shows the nodes, the leader, and the amount of data. Exit code 1 if no leader serves, or the cluster is recovering.")
 public final class StatusCommand extends ConnectedCommand {
     @Option(
             names = {"-v", "--verbose"},
@@ -53,6 +53,9 @@ public final class StatusCommand extends ConnectedCommand {
         }
         if (leader.leader().isEmpty()) {
             return Optional.of(leader.node() + " was elected, and does not serve clients yet. Ask again in a moment.");
+        }
+        if (!leader.waitsFor().isEmpty()) {
+            return Optional.of(leader.node() + " leads, but " + leader.waitsFor());
         }
         long leftMillis = recoveryLeftMillis(leader, nodes);
         return leftMillis == 0

@@ -61,6 +61,12 @@ final class StatusCommandTest {
     }
 
     @Test
+    void aLeaderBehindItsFenceIsTrouble() {
+        assertThat(StatusCommand.trouble(List.of(waiting("a", "leader", Optional.of("a:1"), "the cluster pauses"))))
+                .contains("a leads, but the cluster pauses");
+    }
+
+    @Test
     void aRecoveryIsTroubleWithItsTimeLeftAndTheWayOut() {
         List<NodeStatus> nodes = List.of(recovering("n1", "leader", 4_009_066, "memory"), silent("n2"));
 
@@ -164,13 +170,17 @@ final class StatusCommandTest {
     }
 
     private static NodeStatus waiting(String name, String waitsFor) {
+        return waiting(name, "client", Optional.empty(), waitsFor);
+    }
+
+    private static NodeStatus waiting(String name, String role, Optional<String> leader, String waitsFor) {
         return new NodeStatus(
                 name + ":1",
                 Optional.empty(),
                 "test",
                 name,
-                "client",
-                Optional.empty(),
+                role,
+                leader,
                 0,
                 0,
                 Revision.NONE,

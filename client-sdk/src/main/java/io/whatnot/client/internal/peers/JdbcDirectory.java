@@ -65,8 +65,8 @@ public final class JdbcDirectory implements Directory, AutoCloseable {
         if (secret != null) {
             adopt(secret, rows.stream().filter(row -> row.name().equals(SECRET)).findAny());
         }
-        if (!table.touch(endpoint)) {
-            table.insert(endpoint, "");
+        if (!table.touch(endpoint) && !table.insert(endpoint, "") && !table.touch(endpoint)) {
+            throw table.wrongKey();
         }
         return Stream.concat(rows.stream().map(PeerTable.Row::name), Stream.of(endpoint))
                 .filter(Endpoints::isOne)
@@ -96,7 +96,8 @@ public final class JdbcDirectory implements Directory, AutoCloseable {
                 ? own
                 : table.read(SECRET)
                         .orElseThrow(() -> new IOException("the database does not show a row that it has. Let the data"
-                                + " source read from the primary, and not from a replica"))
+                                + " source read from the primary, and not from a replica. The table's primary key must be"
+                                + " (cluster_name, name)"))
                         .content();
     }
 
@@ -115,6 +116,7 @@ public final class JdbcDirectory implements Directory, AutoCloseable {
 
             @Override
             public boolean create(String text) throws IOException {
+                table.requireOnlyHome();
                 return table.insert(RECORD, text);
             }
 

@@ -42,6 +42,10 @@ final class OwnAddress {
         }
         Collections.shuffle(endpoints.subList(1, endpoints.size()));
         InetAddress address = InetAddress.getByName(host);
+        if (address.isAnyLocalAddress() || address.isMulticastAddress()) {
+            throw new UnknownAddressException(
+                    "other instances can't connect to " + host + ". Name one address of this machine", null);
+        }
         try {
             bind(address, 0);
         } catch (IOException e) {

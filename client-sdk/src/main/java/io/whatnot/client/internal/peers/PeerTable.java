@@ -1,5 +1,6 @@
 package io.whatnot.client.internal.peers;
 
+import io.whatnot.core.wire.Endpoints;
 import java.io.IOException;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -8,13 +9,17 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The rows of one cluster in the table. The statements are the same for all databases, and none reads a clock. */
 final class PeerTable {
     private static final int ATTEMPTS = 3;
+    private static final int TEXTS_MAX = 5_000;
+    private static final Pattern SCHEMA = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
     /** @param version random, and new with each write */
     record Row(String name, long version, String content) {}
@@ -64,7 +69,8 @@ final class PeerTable {
                 if (!its.equals(cluster)) {
                     throw new OtherCaseException(its);
                 }
-                rows.add(new Row(found.getString(2), found.getLong(3), found.getString(4)));
+                rows.add(new Row(
+                        found.getString(2), found.getLong(3), Objects.requireNonNullElse(found.getString(4), "")));
             }
         }
         return rows;
@@ -122,6 +128,72 @@ final class PeerTable {
     private String deletion(int names) {
         return "delete from " + table + " where cluster_name = ? and name in ("
                 + String.join(", ", Collections.nCopies(names, "?")) + ")";
+    }
+
+    /**
+     * Checks that a row can exist only once, and that the cluster is not in another table of this name. Otherwise two instances
+     * could each create a record.
+     */
+    void requireOnlyHome() throws IOException {
+        String probe = "probe " + newVersion();
+        try {
+            if (!insert(probe, "") || insert(probe, "")) {
+                throw wrongKey();
+            }
+            for (String schema : table.contains(".") ? List.<String>of() : schemas()) {
+                List<String> names = namesIn(schema + "." + table);
+                if (!names.contains(probe) && names.stream().anyMatch(Endpoints::isOne)) {
+                    throw new IOException(
+                            "the table " + schema + "." + table + " lists instances of the cluster \"" + cluster
+                                    + "\", but this connection leads to another table " + table
+                                    + ". Name the table with its schema,"
+                                    + " by table(...) or whatnot.peers.table, or give this cluster another name");
+                }
+            }
+        } finally {
+            delete(List.of(probe));
+        }
+    }
+
+    IOException wrongKey() {
+        return new IOException(
+                "the table " + table + " lacks the primary key (cluster_name, name), or has another. Drop it"
+                        + " while no instance runs, and create it by: " + creation());
+    }
+
+    /** Those with a table of this name. */
+    private List<String> schemas() throws IOException {
+        return texts("select table_schema from information_schema.tables where lower(table_name) = lower(?)", table)
+                .stream()
+                .filter(SCHEMA.asMatchPredicate())
+                .toList();
+    }
+
+    private List<String> namesIn(String other) throws IOException {
+        return texts("select name from " + other + " where cluster_name = ?", cluster);
+    }
+
+    /** Returns nothing if the database refuses the statement, as it does for the tables of other users. */
+    private List<String> texts(String sql, String parameter) throws IOException {
+        try {
+            return connection.execute(sql, PeerTable::firstColumn, parameter);
+        } catch (SQLException e) {
+            if (SqlFailure.isOfConnection(e) || SqlFailure.isTimeout(e)) {
+                throw new IOException(explain(e, ""), e);
+            }
+            return List.of();
+        }
+    }
+
+    private static List<String> firstColumn(PreparedStatement statement) throws SQLException {
+        statement.setMaxRows(TEXTS_MAX);
+        List<String> texts = new ArrayList<>();
+        try (ResultSet found = statement.executeQuery()) {
+            while (found.next()) {
+                texts.add(String.valueOf(found.getString(1)));
+            }
+        }
+        return texts;
     }
 
     private long newVersion() {

@@ -2,6 +2,7 @@ package io.whatnot.client.internal.peers;
 
 import static io.whatnot.client.internal.peers.FakeNetwork.addresses;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.util.List;
@@ -23,5 +24,11 @@ class OwnAddressTest {
 
         network.own = addresses("127.0.0.1", "fe80::7");
         assertThat(OwnAddress.host(network)).isEqualTo("127.0.0.1");
+    }
+
+    @Test
+    void aWildcardIsNoAddressForOthers() {
+        assertThatThrownBy(() -> OwnAddress.withFreePorts("0.0.0.0"))
+                .hasMessageContaining("one address of this machine");
     }
 }

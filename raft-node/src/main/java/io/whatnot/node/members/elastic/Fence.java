@@ -4,16 +4,21 @@ import io.whatnot.core.embedded.FenceTime;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.platform.Platform;
 import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * This instance's promise to serve as a leader only for a fixed time after a renewal of the record was sent. Each write of
  * the record is a renewal, also one by an earlier leader. {@link FenceWatch} is the side of those who rely on the promise.
  */
 final class Fence {
+    private static final Logger LOG = LoggerFactory.getLogger(Fence.class);
+
     private final Loop loop;
     private final long millis;
     private volatile long renewedAt;
     private volatile String obstacle = "";
+    private long failedAt;
 
     Fence(Loop loop, Platform platform, boolean hasRecord) {
         this.loop = loop;
@@ -51,19 +56,23 @@ final class Fence {
         return exists() && ageMillis() >= millis / 5;
     }
 
-    /** This instance has sent a write at that time, and it has succeeded. */
+    /** A write that was sent at that time has succeeded. */
     void renewed(long sentAt) {
         renewedAt = Math.max(renewedAt, sentAt);
-        obstacle = "";
+        if (!obstacle.isEmpty() && renewedAt - failedAt >= 0) {
+            obstacle = "";
+            LOG.info("The cluster's record is written again.");
+        }
     }
 
     /** The leader has named this age in its answer to a request that was sent at that time. */
     void inherit(long askedAt, long ageMillis) {
-        renewedAt = Math.max(renewedAt, askedAt - withDrift(ageMillis));
+        renewed(askedAt - withDrift(ageMillis));
     }
 
     void failed(String why) {
         obstacle = why;
+        failedAt = loop.now();
     }
 
     /** Why this instance must not serve as a leader now; empty if it may. For any thread. */
@@ -73,6 +82,9 @@ final class Fence {
         }
         String why = obstacle;
         return "the cluster pauses until its leader can renew the cluster's record, which it must do every "
-                + ReadableDuration.ofMillis(millis) + (why.isEmpty() ? "" : ": " + why);
+                + ReadableDuration.ofMillis(millis) + ": "
+                + (why.isEmpty()
+                        ? "no write has finished in time. If the database or the API is slow, give fenceAfter more time"
+                        : why);
     }
 }

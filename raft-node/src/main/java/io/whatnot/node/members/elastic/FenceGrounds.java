@@ -1,13 +1,19 @@
 package io.whatnot.node.members.elastic;
 
 import io.whatnot.core.model.ReadableDuration;
+import io.whatnot.core.wire.StreamFailure.Reason;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The grounds of a record with a fence: it has stood still for the fence's time, or no absent voter matters. The platform is
  * not asked for proofs, so a false one does no harm.
  */
 final class FenceGrounds implements Grounds {
+    private static final int SHOWN_MAX = 5;
+
     private final RecordedVoters voters;
     private final FenceWatch watch;
     private final long fenceMillis;
@@ -37,6 +43,10 @@ final class FenceGrounds implements Grounds {
         if (voters.areBehind(reached)) {
             return "the cluster's record is missing, or is older than the instances' data. " + goesOn;
         }
+        if (suspectsDeletedRecord(reached)) {
+            return "the cluster has no record, but it may have been deleted while a cluster runs"
+                    + silent(reached).map(each -> "; " + each).collect(Collectors.joining()) + ". " + goesOn;
+        }
         String absent = voters.describeAbsent(reached, voter -> false, voter -> "");
         if (absent.isEmpty()) {
             return "";
@@ -46,5 +56,22 @@ final class FenceGrounds implements Grounds {
                         + absent + ". Check the network between the instances. If an address is wrong, set the variable"
                         + " WHATNOT_ADDRESS in that instance"
                 : "these voters do not answer: " + absent + ". " + goesOn;
+    }
+
+    @Override
+    public boolean suspectsDeletedRecord(ReachedInstances reached) {
+        return voters.record() == null
+                && (watch.hasSeenRecord()
+                        || reached.generation().isPresent()
+                        || silent(reached).findAny().isPresent());
+    }
+
+    /** Those that may run. One that refuses connections has ended, or is still starting. */
+    private static Stream<String> silent(ReachedInstances reached) {
+        return new TreeMap<>(reached.absent())
+                .entrySet().stream()
+                        .filter(each -> each.getValue().reason() != Reason.NOBODY_LISTENS)
+                        .limit(SHOWN_MAX)
+                        .map(each -> each.getKey() + " does not answer (" + each.getValue() + ")");
     }
 }

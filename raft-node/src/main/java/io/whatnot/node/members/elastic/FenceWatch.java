@@ -10,6 +10,7 @@ final class FenceWatch {
     private Platform.RecordStore.@Nullable Version version;
     private boolean hasRead;
     private boolean hasSeenRenewal;
+    private boolean hasSeenRecord;
     private long since;
     private long failedAt;
 
@@ -20,12 +21,17 @@ final class FenceWatch {
 
     /** Call after the read has returned, because the version may have been written just before that. */
     void saw(Records.Read read) {
+        hasSeenRecord |= read.record() != null;
         if (!hasRead || !Objects.equals(version, read.version())) {
             hasSeenRenewal = hasRead;
             hasRead = true;
             version = read.version();
             since = loop.now();
         }
+    }
+
+    boolean hasSeenRecord() {
+        return hasSeenRecord;
     }
 
     void platformFailed() {

@@ -16,6 +16,11 @@ interface Grounds {
     /** Why these instances must wait, for whom, and what an operator can do; empty if they need not. */
     String objection(ReachedInstances reached);
 
+    /** Whether there is no record, but signs that there was one. Clients may then still hold leases. */
+    default boolean suspectsDeletedRecord(ReachedInstances reached) {
+        return false;
+    }
+
     /** Advice that can cause two clusters waits until the trouble has lasted. */
     static boolean hasLasted(ThisInstance self) {
         return self.millisWithoutLeader() >= 60_000;

@@ -193,6 +193,9 @@ final class PlatformRecorder implements Recorder {
     private boolean isOutranked(ClusterRecord record) {
         Generation its = record.generation();
         if (its.isGroupOf(generation)) {
+            if (record.term() > term) {
+                self.fence().failed("the record names a later term than this leader's, " + record.term());
+            }
             return record.term() > term;
         }
         if (its.clusterId() != generation.clusterId() && !record.service().equals(self.service())) {

@@ -112,8 +112,8 @@ final class Succession {
         Report heir = heir(reached, ending);
         long top = Math.max(reached.topRevision(), old == null ? 0 : old.topRevision());
         boolean isRecorded = old != null && old.generation().equals(ending);
-        long ttl =
-                Math.max(old == null ? 0 : old.ttlMillis(), isRecorded || ending == null ? 0 : TtlBounds.USUAL_MILLIS);
+        boolean isFirst = ending == null && !grounds.suspectsDeletedRecord(reached);
+        long ttl = Math.max(old == null ? 0 : old.ttlMillis(), isRecorded || isFirst ? 0 : TtlBounds.USUAL_MILLIS);
         Generation next = isRecorded && ending != null && reached.meetsEveryMajority(ending)
                 ? new Generation(
                         ending.clusterId(), ending.number() + 1, ending.firstRevision(), ending.recoveryMillis())
@@ -183,13 +183,19 @@ final class Succession {
         });
     }
 
-    private static String outcome(@Nullable Generation ending, Generation next) {
+    private String outcome(@Nullable Generation ending, Generation next) {
         if (ending != null && next.firstRevision() == ending.firstRevision()) {
             return "The cluster goes on without the voters that do not answer. Nothing is lost.";
         }
-        String begins = ending == null
-                ? "A new cluster begins, with the id " + ClusterId.text(next.clusterId()) + "."
-                : "The cluster goes on in a new epoch, without a majority of its old voters. Changes may be lost.";
+        ClusterRecord record = read.record();
+        String begins;
+        if (ending == null) {
+            begins = "A new cluster begins, with the id " + ClusterId.text(next.clusterId()) + ".";
+        } else if (record != null && record.voters().isEmpty()) {
+            begins = "The cluster begins again, after its last instance has stopped in an orderly way.";
+        } else {
+            begins = "The cluster goes on in a new epoch, without a majority of its old voters. Changes may be lost.";
+        }
         return next.recoveryMillis() == 0
                 ? begins
                 : begins + " It grants new locks after " + ReadableDuration.ofMillis(next.recoveryMillis())

@@ -134,8 +134,9 @@ final class Takeover {
         RecordedVoters voters =
                 new RecordedVoters(record, self.service(), listed, loop.now() - since >= CheckIns.SILENT_MILLIS);
         long recorded = record == null ? 0 : record.fenceMillis();
-        long fenceMillis =
-                voters.areBehind(reached) ? Math.max(recorded, self.fence().millis()) : recorded;
+        long fenceMillis = record == null || voters.areBehind(reached)
+                ? Math.max(recorded, self.fence().millis())
+                : recorded;
         return fenceMillis == 0 ? new ProofGrounds(self, others, voters) : new FenceGrounds(voters, watch, fenceMillis);
     }
 

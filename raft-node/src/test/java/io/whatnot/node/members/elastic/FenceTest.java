@@ -284,4 +284,30 @@ class FenceTest {
         assertThat(world.passUntil(() -> rest.stream().allMatch(it -> it.hasEnded)))
                 .isLessThan(3_000);
     }
+
+    @Test
+    void aStrangerWaitsForTheFenceIfTheRecordIsDeleted() {
+        World world = with(3);
+        Generation before = world.generation();
+        world.start().side = 1;
+        for (int round = 0; round < 8; round++) {
+            world.pass(8_500);
+            world.store.set(null);
+        }
+        world.pass(30_000);
+
+        assertThat(world.generation()).isEqualTo(before);
+    }
+
+    @Test
+    void withoutARecordAListedInstanceThatIsSilentCostsTheFenceAndARecovery() {
+        World world = with(1);
+        world.running().forEach(it -> it.reachesPlatform = false);
+        world.store.set(null);
+        SimulatedInstance stranger = world.start();
+        stranger.side = 1;
+
+        assertThat(world.passUntil(stranger.seat::serves)).isGreaterThan(20_000);
+        assertThat(world.store.record().generation().recoveryMillis()).isEqualTo(TtlBounds.USUAL_MILLIS);
+    }
 }

@@ -180,6 +180,9 @@ final class DatabaseClusterTest {
             assertThatThrownBy(() -> each.app().get("/alive", Consistency.LINEARIZABLE))
                     .isInstanceOf(WhatnotException.class);
         }
+        await().until(() -> one.manager.nodes().stream()
+                .anyMatch(
+                        node -> node.role().equals("leader") && node.waitsFor().contains("the cluster pauses")));
         await().during(Duration.ofSeconds(2)).until(() -> !held.isHeld());
         running.forEach(instance -> instance.link.isCut = false);
 

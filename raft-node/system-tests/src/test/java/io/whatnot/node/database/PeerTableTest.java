@@ -154,6 +154,49 @@ final class PeerTableTest {
         assertThat(directory.endpoints()).containsExactly(OWN);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", primary key (cluster_name)", ", primary key (cluster_name, name, version)"})
+    void aTableWithAWrongKeyGetsNoRecord(String key) throws Exception {
+        database.run("create table TABLE (cluster_name varchar(63), name varchar(300), version bigint, content text"
+                + key + ")");
+        JdbcDirectory directory = open(database.pool());
+
+        assertThatThrownBy(() -> {
+                    directory.endpoints();
+                    recordOf(directory).create("first");
+                })
+                .hasMessageContaining("lacks the primary key");
+        assertThat(database.column("name", "name = 'record' or name like 'probe%'"))
+                .isEmpty();
+    }
+
+    @Test
+    void aConnectionThatWasLeftInAnotherSchemaBeginsNoSecondCluster() throws Exception {
+        String tenant = "tenant_" + database.table;
+        database.run("create schema " + tenant);
+        try {
+            JdbcDirectory right = open(database.pool());
+            right.endpoints();
+            assertThat(recordOf(right).create("first")).isTrue();
+            HikariDataSource pool = database.pool();
+            pool.setConnectionInitSql(
+                    switch (database.kind) {
+                        case H2 -> "set schema " + tenant;
+                        case POSTGRESQL -> "set search_path to " + tenant;
+                        case MYSQL -> "use " + tenant;
+                    });
+            JdbcDirectory astray = open(pool, "shop", "127.0.0.1:7402");
+            astray.endpoints();
+
+            assertThatThrownBy(() -> recordOf(astray).create("second"))
+                    .hasMessageContainingAll("lists instances", "Name the table with its schema");
+            assertThat(recordOf(open(pool, "mail", OWN)).create("of another cluster"))
+                    .isTrue();
+        } finally {
+            database.run("drop schema " + tenant + (database.kind == TestDatabase.Kind.MYSQL ? "" : " cascade"));
+        }
+    }
+
     @Test
     void twoServicesShareATable() throws Exception {
         JdbcDirectory shop = open(database.pool());
