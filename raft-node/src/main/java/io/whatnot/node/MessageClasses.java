@@ -35,9 +35,7 @@ final class MessageClasses {
                 && (earlier == null || earlier.isLoggable(warning)));
         try {
             for (Class<?> file : FILES) {
-                for (Class<?> type : file.getDeclaredClasses()) {
-                    use(type);
-                }
+                use(file);
             }
         } catch (ReflectiveOperationException | InvalidProtocolBufferException e) {
             throw new LinkageError("a class of messages can't be used; check the version of protobuf-java", e);
@@ -57,6 +55,9 @@ final class MessageClasses {
         } else if (Message.class.isAssignableFrom(type)) {
             Message empty = (Message) type.getMethod("getDefaultInstance").invoke(null);
             empty.getParserForType().parsePartialFrom(ByteString.EMPTY);
+        }
+        for (Class<?> nested : type.getDeclaredClasses()) {
+            use(nested);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.whatnot.cache;
 
+import io.whatnot.client.ClientClosedException;
 import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.KeyHash;
 import java.util.concurrent.ExecutionException;
@@ -59,7 +60,9 @@ final class LeaseWaits implements Coherence.Listener {
     public void failed(Throwable why) {
         long now = System.nanoTime();
         long warned = warnedNanos.get();
-        if (now - warned >= WARNING_NANOS && warnedNanos.compareAndSet(warned, now)) {
+        if (!(why instanceof ClientClosedException)
+                && now - warned >= WARNING_NANOS
+                && warnedNanos.compareAndSet(warned, now)) {
             LOG.warn("the cache {} stays correct, but calls its loader more often: {}", cache, why.getMessage());
         }
     }
