@@ -128,7 +128,9 @@ final class RateLoad implements Load {
         }
         if (e.code() == ErrorCode.RATE_LIMITED) {
             long millis = e.detail() instanceof Result.Detail.RetryAfter after ? after.millis() : 0;
-            client.history().answer(id, "limited " + millis);
+            // A leader that leaves pauses writes with the same code, and its time has nothing to do with the rates.
+            boolean isPause = millis > 0 && String.valueOf(e.getMessage()).contains("the leader is stopping");
+            client.history().answer(id, isPause ? "not " + e.code() : "limited " + millis);
         } else if (e.code() == ErrorCode.UNSUPPORTED) {
             // The cluster was founded anew, and does not know yet what its nodes support.
             client.history().answer(id, "not " + e.code());
