@@ -19,7 +19,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** Calls methods of etcd's API on one node, over gRPC. */
-final class EtcdCaller implements AutoCloseable {
+public final class EtcdCaller implements AutoCloseable {
     private final ManagedChannel channel;
 
     /** What {@code Authenticate} has returned; empty for no token. */
@@ -28,24 +28,24 @@ final class EtcdCaller implements AutoCloseable {
     /** Whether calls require a leader, as with Go's {@code WithRequireLeader}. */
     boolean needsLeader;
 
-    EtcdCaller(String endpoint, ChannelCredentials credentials) {
+    public EtcdCaller(String endpoint, ChannelCredentials credentials) {
         this.channel = Grpc.newChannelBuilder(endpoint, credentials)
                 .proxyDetector(address -> null)
                 .build();
     }
 
     /** Calls a method of the package etcdserverpb, such as {@code KV/Put}. */
-    <R extends Message> R call(String method, Message.Builder request, R reply) {
+    public <R extends Message> R call(String method, Message.Builder request, R reply) {
         return ClientCalls.blockingUnaryCall(
                 newCall("etcdserverpb." + method, request.build(), reply), request.build());
     }
 
-    <R extends Message> Future<R> begin(String fullName, Message.Builder request, R reply) {
+    public <R extends Message> Future<R> begin(String fullName, Message.Builder request, R reply) {
         return ClientCalls.futureUnaryCall(newCall(fullName, request.build(), reply), request.build());
     }
 
     /** Sends one request of a stream, and returns the replies. */
-    <R extends Message> Iterator<R> stream(String method, Message.Builder request, R reply) {
+    public <R extends Message> Iterator<R> stream(String method, Message.Builder request, R reply) {
         return ClientCalls.blockingServerStreamingCall(
                 newCall("etcdserverpb." + method, request.build(), reply), request.build());
     }

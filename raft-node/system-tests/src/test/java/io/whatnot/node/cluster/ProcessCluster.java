@@ -23,9 +23,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A cluster of processes on loopback, to be killed, paused and started again. */
-final class ProcessCluster implements AutoCloseable {
+public final class ProcessCluster implements AutoCloseable {
     /** A setting that gives each node a port for etcd's clients. */
-    static final String WITH_ETCD = "--listen.etcd";
+    public static final String WITH_ETCD = "--listen.etcd";
 
     private final Path folder;
     private final List<String> clients = new ArrayList<>();
@@ -59,7 +59,8 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** The same with flags for the JVMs. */
-    static ProcessCluster start(Path folder, int size, List<String> flags, String... settings) throws IOException {
+    public static ProcessCluster start(Path folder, int size, List<String> flags, String... settings)
+            throws IOException {
         return start("127.0.0.1", folder, size, flags, settings);
     }
 
@@ -110,7 +111,7 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** Starts a node whose process has ended. */
-    void restart(int node, String... more) throws IOException {
+    public void restart(int node, String... more) throws IOException {
         restart(node, flags, more);
     }
 
@@ -137,15 +138,15 @@ final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    NodeProcess node(int node) {
+    public NodeProcess node(int node) {
         return processes.get(node);
     }
 
-    String endpoint(int node) {
+    public String endpoint(int node) {
         return clients.get(node);
     }
 
-    String etcdEndpoint(int node) {
+    public String etcdEndpoint(int node) {
         return etcds.get(node);
     }
 
@@ -153,7 +154,7 @@ final class ProcessCluster implements AutoCloseable {
         return rafts.get(node);
     }
 
-    Path data(int node) {
+    public Path data(int node) {
         return folder.resolve("n" + (node + 1));
     }
 
@@ -213,7 +214,7 @@ final class ProcessCluster implements AutoCloseable {
         return leader[0];
     }
 
-    int awaitLeader() {
+    public int awaitLeader() {
         return awaitLeader(IntStream.range(0, processes.size()).toArray());
     }
 
