@@ -58,7 +58,7 @@ public enum ErrorCode {
             11,
             Retry.NEVER,
             "The request names a lease that has ended, or that does not cover the path.",
-            "Stop the work: another client may hold the lock. Then acquire a new lease. To write"
+            "Stop the work, because another client may hold the lock, and acquire a new lease. To write"
                     + " below the path of a lease, acquire it with prefix()."),
     STALE_REQUEST(
             12,
@@ -134,7 +134,7 @@ public enum ErrorCode {
             28,
             Retry.LATER,
             "No leader can be reached; the request may have taken effect, unless the answer says not_proposed.",
-            "Send the request again with the same sequence. The SDK does this until the time-out. If"
+            "Send the request again with the same sequence, as the SDK does until the time-out. If"
                     + " the client is closed, open a new one."),
     TIMEOUT(
             29,

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Every field that a client can send, once left out and once with the largest value that it can hold, in a call that is
- * accepted otherwise. What a node does is what the table in docs/protocol.md says.
+ * accepted otherwise. What a node does is what the table in fields.md, beside whatnot.proto, says.
  */
 final class ExtremeValuesTest {
     private static final String TITLE = "## What zero, absent and extreme values do";
@@ -158,7 +158,7 @@ final class ExtremeValuesTest {
     private static List<Row> rows() throws IOException {
         Path root = Objects.requireNonNull(
                 Path.of("").toAbsolutePath().getParent(), "the tests run in a folder of the checkout");
-        String page = Files.readString(root.resolve("docs/protocol.md"));
+        String page = Files.readString(root.resolve("core/src/main/protobuf/whatnot/v1/fields.md"));
         assertThat(page).contains(TITLE);
         return page.substring(page.indexOf(TITLE) + TITLE.length())
                 .lines()

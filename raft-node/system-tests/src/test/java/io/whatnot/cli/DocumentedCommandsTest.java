@@ -56,6 +56,7 @@ final class DocumentedCommandsTest {
             Map.entry("scripts/check-etcd", "needs a real etcd"),
             Map.entry("scripts/check-etcd-clients", "needs the clients of etcd"),
             Map.entry("scripts/check-kubernetes", "needs the programs of Kubernetes"),
+            Map.entry("scripts/check-tutorial", "builds a project of its own; CI runs it"),
             Map.entry("scripts/cluster", "ClusterScriptTest runs each of its commands"),
             Map.entry("scripts/compare", "runs for minutes"),
             Map.entry("scripts/compare-etcd", "runs for minutes"),
@@ -71,7 +72,7 @@ final class DocumentedCommandsTest {
             Map.entry("scripts/quickstart", "CI runs it"),
             Map.entry("scripts/simulate", "runs for minutes; CI runs it"),
             Map.entry("scripts/site", "downloads a generator, and makes the site of docs/"),
-            Map.entry("scripts/soak", "runs for half an hour"),
+            Map.entry("scripts/soak", "runs for hours"),
             Map.entry("scripts/test", "builds, and runs a test"),
             Map.entry("scripts/thorough", "runs all tests at full size"),
             Map.entry("source", "is for an interactive shell; CommandsTest has what it reads"));

@@ -1,4 +1,4 @@
-/** The recipes of docs/java.md, which shows each of these classes as it is. */
+/** The recipes of docs/java.md, which shows or links each of these classes. */
 @NullMarked
 @Internal
 package io.whatnot.samples.recipes;

@@ -20,8 +20,7 @@ final class JavaGuideTest {
     private static final List<Path> RECIPES = List.of(
             Path.of("src/main/java/io/whatnot/samples/recipes"),
             Path.of("src/test/java/io/whatnot/samples/json"),
-            Path.of("../testing/src/test/java/io/whatnot/samples/testing"),
-            Path.of("../spring/src/test/java/io/whatnot/samples/spring"));
+            Path.of("../testing/src/test/java/io/whatnot/samples/testing"));
 
     private static final Pattern SHOWN =
             Pattern.compile("```java\n.*?public (?:final class|class|record) (\\w+).*?```", Pattern.DOTALL);
@@ -53,13 +52,13 @@ final class JavaGuideTest {
     }
 
     @Test
-    void thePageShowsEveryRecipeOnceAndNoOtherCode() throws IOException {
+    void thePageShowsOrLinksEveryRecipeAndShowsNoOtherCode() throws IOException {
         String page = Files.readString(GUIDE);
         List<String> recipes = new ArrayList<>();
         for (Path folder : RECIPES) {
             try (Stream<Path> files = Files.list(folder)) {
                 files.map(file -> file.getFileName().toString().replace(".java", ""))
-                        .filter(name -> !name.equals("package-info"))
+                        .filter(name -> !name.equals("package-info") && !page.contains("/" + name + ".java)"))
                         .forEach(recipes::add);
             }
         }

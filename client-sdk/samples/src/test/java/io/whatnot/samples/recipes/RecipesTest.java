@@ -12,9 +12,11 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -211,5 +213,23 @@ final class RecipesTest {
                 IntStream.range(0, 20).mapToObj(i -> stock.add("apples", 3)).toArray(CompletableFuture[]::new);
         CompletableFuture.allOf(additions).get();
         assertThat(stock.add("apples", 0).get()).isEqualTo(60);
+    }
+
+    @Test
+    void noTicketIsGivenTwice() throws Exception {
+        try (NamespaceManager own = NamespaceManager.local()) {
+            Tickets tickets = new Tickets(own.namespace("shop"));
+            ExecutorService processes = Executors.newFixedThreadPool(4);
+            try {
+                List<Long> given = new ArrayList<>();
+                for (Future<Long> ticket :
+                        processes.invokeAll(Collections.<Callable<Long>>nCopies(40, tickets::next))) {
+                    given.add(ticket.get());
+                }
+                assertThat(given).doesNotHaveDuplicates().contains(1L, 40L);
+            } finally {
+                processes.shutdownNow();
+            }
+        }
     }
 }

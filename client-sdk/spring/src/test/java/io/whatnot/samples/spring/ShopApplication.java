@@ -7,7 +7,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.stereotype.Service;
 
-/** Gives numbers to orders. However many processes run, each number is given once. */
+/** Gives numbers to orders. However many processes run, each number is given once while the cluster has its data. */
 @SpringBootApplication
 public class ShopApplication {
     public static void main(String[] arguments) {

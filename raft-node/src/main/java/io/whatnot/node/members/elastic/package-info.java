@@ -4,6 +4,38 @@
  * <p>Each {@link io.whatnot.node.members.elastic.Instance} has a {@code Seeker}, which checks in with the leader or searches for
  * one, and tries a {@code Takeover} if there is none. The leader also has a {@code Steward}, which changes the members.
  * All of them run on one thread, the {@code Loop}, so they need no locks.
+ *
+ * <h2>How the classes work together</h2>
+ *
+ * <p>Each instance checks in with the leader once a second ({@code Seeker}). The leader's {@code Steward} answers
+ * whether it is to start or drop a replica, and executes the changes that {@code Plan} chooses, one at a time. Before
+ * it promotes a learner, it lists it in the record ({@code PlatformRecorder}). So the record names all who can help to
+ * commit. A leader can't write after a leader of a later term has.
+ *
+ * <p>A check-in also names the instance's session, its time for leaving, and whether its host is short of room.
+ * {@code Deaths} asks the platform about an instance whose check-in is overdue, and closes its session with an ordinary
+ * {@code Close}. {@code Vitals} publishes what the application asks for: {@code Readiness}, the number of copies, and
+ * what the {@code Watchdog} has found.
+ *
+ * <p>An instance without a leader asks the members, and then those that the platform names ({@code Search}). If nobody
+ * has a leader, {@code Takeover} checks the {@code Grounds} for a new <i>generation</i>, and a {@code Succession}
+ * begins it:
+ *
+ * <ol>
+ *   <li>It <i>seals</i> the instances: each stops its replica for ever, and keeps its log.
+ *   <li>It chooses the one with the newest log as the <i>heir</i>.
+ *   <li>It replaces the version of the record that it has read by one that lists only the heir. Without a record,
+ *       rising ballots decide between two attempts.
+ *   <li>The heir leads a new Raft group alone. The others drop their data when they reach it, and join with new ids.
+ * </ol>
+ *
+ * <p>If the sealed voters meet every majority, the heir has all committed entries, and no epoch begins.
+ *
+ * <p>With a fence, each successful write of the record moves the instance's {@code Fence}, and followers learn of it in
+ * their check-ins. The {@code Proposer} and each read index ask it after a request has arrived, and the cluster's clock
+ * stands still while it is closed. The record names each voter's time, and {@code FenceWatch} waits for the longest.
+ * {@code Peers.jdbc} is a {@code Directory}: instances enter themselves when they search, and the leader's
+ * {@code Sweeper} removes the silent ones. So no instance has to renew its row.
  */
 @NullMarked
 @Internal

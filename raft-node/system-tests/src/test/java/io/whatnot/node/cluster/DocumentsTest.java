@@ -32,9 +32,11 @@ final class DocumentsTest {
     private static final Pattern TEST_ON_A_PAGE =
             Pattern.compile("(?<![@\\w])([A-Z]\\w*Test)\\b(?:[.#](?!java\\b)(\\w+))?");
     private static final Pattern INVARIANT = Pattern.compile("\\b(I\\d+|C[1-9])\\b");
-    private static final Pattern DEFINED_INVARIANT = Pattern.compile("(?m)^\\| ([IC]\\d+) \\| \\S");
+    private static final Pattern DEFINED_INVARIANT = Pattern.compile("(?m)^- \\*\\*([IC]\\d+)\\.\\*\\* \\S");
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]*)(?:#([^)]*))?\\)");
     private static final Pattern PAGE_IN_A_SOURCE = Pattern.compile("(?<![\\w/])(docs/[\\w/-]+\\.md)(?:#([\\w-]+))?");
+    private static final Pattern INNER_WORKINGS =
+            Pattern.compile("(?i)\\b(epoch|voter|learner|feature level|quorum|takeover|stripe|raft)s?\\b");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
     @Test
@@ -131,6 +133,36 @@ final class DocumentsTest {
             }
         }
         assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void theReadmeAndTheMenuOfTheSiteListEveryPage() throws IOException {
+        String menu = Files.readString(ROOT.resolve("docs/.vitepress/config.mjs"));
+        String readme = Files.readString(ROOT.resolve("README.md"));
+        String table = readme.substring(readme.indexOf("## Documentation"));
+        for (Path page : files(".*\\.md", "docs")) {
+            String name = page.getFileName().toString();
+            assertThat(table).containsOnlyOnce("(docs/" + name + ")");
+            assertThat(menu).containsOnlyOnce("'/" + name.replace(".md", "") + "'");
+        }
+    }
+
+    @Test
+    void thePagesForApplicationsAreShortAndLeaveOutTheInnerWorkings() throws IOException {
+        String row = Files.readAllLines(ROOT.resolve("README.md")).stream()
+                .filter(line -> line.startsWith("| write an application |"))
+                .findFirst()
+                .orElseThrow();
+        int words = 0;
+        for (MatchResult link : matches(LINK, row)) {
+            String page = Files.readString(ROOT.resolve(link.group(1)));
+            words += page.split("\\s+", -1).length;
+            assertThat(matches(INNER_WORKINGS, LINK.matcher(page).replaceAll("]")))
+                    .extracting(MatchResult::group)
+                    .as(link.group(1))
+                    .isEmpty();
+        }
+        assertThat(words).isBetween(5_000, 15_000);
     }
 
     @Test
