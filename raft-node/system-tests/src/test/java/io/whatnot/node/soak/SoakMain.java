@@ -108,7 +108,8 @@ public final class SoakMain {
             System.out.println(
                     "All work went on. Growth is judged only in a run of " + JUDGED_SECONDS_MIN + " s or more.");
         } else {
-            System.out.println(grows ? "Something grows. Compare the files *-classes-*.txt." : "Nothing grows.");
+            System.out.println(
+                    grows ? "Something grows. Compare the files with the classes and the threads." : "Nothing grows.");
         }
         return !grows;
     }
