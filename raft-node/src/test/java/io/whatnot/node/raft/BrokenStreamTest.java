@@ -2,6 +2,7 @@ package io.whatnot.node.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
+import static org.awaitility.Awaitility.await;
 
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.core.NodeImpl;
@@ -26,6 +27,7 @@ import io.whatnot.node.raft.transport.RaftNodeOptions;
 import io.whatnot.node.raft.transport.RaftRpcClient;
 import io.whatnot.node.raft.transport.RaftRpcServer;
 import io.whatnot.node.raft.v1.RaftMessages.UsersOfNode;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -57,6 +59,7 @@ final class BrokenStreamTest {
     private final SystemScheduler scheduler = new SystemScheduler("broken-stream");
     private final RaftRpcClient leader = new RaftRpcClient();
     private final CompletableFuture<RpcRequestClosure> held = new CompletableFuture<>();
+    private final CompletableFuture<WeakReference<String>> firstLeader = new CompletableFuture<>();
 
     @SuppressWarnings("NullAway.Init")
     private RaftRpcServer server;
@@ -77,6 +80,7 @@ final class BrokenStreamTest {
 
         @Override
         public @Nullable Message handleAppendEntriesRequest(AppendEntriesRequest request, RpcRequestClosure done) {
+            firstLeader.complete(new WeakReference<>(request.getServerId()));
             if (request.getPrevLogIndex() == HELD) {
                 held.complete(done);
                 return null;
@@ -136,12 +140,17 @@ final class BrokenStreamTest {
     }
 
     private CompletableFuture<Object> append(long index) throws RemotingException {
+        return append(1, index);
+    }
+
+    /** Each term has another leader. */
+    private CompletableFuture<Object> append(long term, long index) throws RemotingException {
         CompletableFuture<Object> answer = new CompletableFuture<>();
         AppendEntriesRequest request = AppendEntriesRequest.newBuilder()
                 .setGroupId(GROUP)
-                .setServerId("127.0.0.1:1")
+                .setServerId("127.0.0.1:" + term)
                 .setPeerId(follower.getNodeId().getPeerId().toString())
-                .setTerm(1)
+                .setTerm(term)
                 .setPrevLogTerm(1)
                 .setPrevLogIndex(index)
                 .setCommittedIndex(0)
@@ -164,6 +173,29 @@ final class BrokenStreamTest {
 
     private Endpoint endpoint() {
         return follower.getNodeId().getPeerId().getEndpoint();
+    }
+
+    @Test
+    void aFollowerKeepsNothingOfAFormerLeader() throws Exception {
+        append(1, 1).get();
+        leader.closeConnection(endpoint());
+        append(2, 3).get();
+
+        await().atMost(Duration.ofSeconds(30)).until(() -> {
+            System.gc();
+            return firstLeader.get().get() == null;
+        });
+    }
+
+    @Test
+    void aFormerLeaderStillGetsItsAnswers() throws Exception {
+        CompletableFuture<Object> old = append(1, HELD);
+        append(2, 3).get();
+        CompletableFuture<Object> late = append(1, 4);
+        held.get().sendResponse(answer(HELD));
+
+        assertThat(old.get()).isEqualTo(answer(HELD));
+        assertThat(late.get()).isEqualTo(answer(4));
     }
 
     @Test

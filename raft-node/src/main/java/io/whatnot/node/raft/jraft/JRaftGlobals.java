@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.util.Platform;
 import com.alipay.sofa.jraft.util.Utils;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import io.whatnot.node.raft.base.Threads;
+import io.whatnot.node.raft.transport.RaftNodeOptions;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -86,11 +87,12 @@ public final class JRaftGlobals {
     }
 
     /** Call before JRaft's node is created. Call {@link #release} with the same options after it has stopped. */
-    synchronized void acquire(NodeOptions options, Path descriptions) {
+    synchronized void acquire(RaftNodeOptions options, Path descriptions) {
         keepDescriptionsIn(descriptions);
         makeAll(atFirstStart);
         ThreadFactory threads = Threads.named("whatnot-raft-appends-");
-        ExecutorService[] own = new ExecutorService[Utils.APPEND_ENTRIES_THREADS_SEND];
+        // With the log in memory they handle only failures. More than one would leave a thread for each former peer.
+        ExecutorService[] own = new ExecutorService[options.logOnDisk() ? Utils.APPEND_ENTRIES_THREADS_SEND : 1];
         // JRaft picks one for each peer, and limits its appends in flight. A stopped node needs no answers.
         Arrays.setAll(
                 own,

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.RaftServiceFactory;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import io.whatnot.node.raft.transport.RaftNodeOptions;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,7 +24,7 @@ public final class JRaftNodes {
      * @param queues null if JRaft keeps its own threads
      */
     public static @Nullable Node start(
-            String group, PeerId self, NodeOptions options, Path descriptions, @Nullable JRaftQueues queues) {
+            String group, PeerId self, RaftNodeOptions options, Path descriptions, @Nullable JRaftQueues queues) {
         JRaftGlobals.INSTANCE.acquire(options, descriptions);
         NodeManager.getInstance().addAddress(self.getEndpoint());
         Node made = RaftServiceFactory.createRaftNode(group, self);

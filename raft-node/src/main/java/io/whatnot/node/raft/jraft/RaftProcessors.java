@@ -1,8 +1,10 @@
 package io.whatnot.node.raft.jraft;
 
 import com.alipay.sofa.jraft.rpc.RaftServerService;
+import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
@@ -37,11 +39,8 @@ public final class RaftProcessors {
             BooleanSupplier serves,
             BooleanSupplier stopping,
             List<RpcProcessor<?>> ours) {
-        // Do not notify this processor of closed streams. It would restart the numbering of the leader's requests. A
-        // late response to an old request would then be matched to a new request, whose own response would be lost.
-        AppendEntriesRequestProcessor appends = new AppendEntriesRequestProcessor(executor);
         List<RpcProcessor<?>> all = new ArrayList<>(ours);
-        all.add(appends);
+        all.add(new Appends(executor));
         all.add(new SnapshotChunks(executor));
         all.add(new InstallSnapshotRequestProcessor(executor));
         all.add(new PingRequestProcessor(executor));
@@ -50,6 +49,41 @@ public final class RaftProcessors {
         all.add(new TimeoutsNow(executor, () -> !voter.mayStand(), stopping));
         all.forEach(server::registerProcessor);
         return all;
+    }
+
+    /**
+     * Gives each term its own processor, because JRaft's keeps two queues for every leader that it has ever heard.
+     *
+     * <p>It would drop them if it were notified of closed streams. But that restarts the numbering of the leader's
+     * requests. A late response to an old request would then be matched to a new one, whose own response would be lost.
+     */
+    private static final class Appends implements RpcProcessor<AppendEntriesRequest> {
+        private final Executor executor;
+        private AppendEntriesRequestProcessor current;
+        private long term;
+
+        Appends(Executor executor) {
+            this.executor = executor;
+            this.current = new AppendEntriesRequestProcessor(executor);
+        }
+
+        @Override
+        public String interest() {
+            return AppendEntriesRequest.class.getName();
+        }
+
+        @Override
+        public void handleRequest(RpcContext context, AppendEntriesRequest request) {
+            processorFor(request.getTerm()).handleRequest(context, request);
+        }
+
+        private synchronized AppendEntriesRequestProcessor processorFor(long requestTerm) {
+            if (requestTerm > term) {
+                term = requestTerm;
+                current = new AppendEntriesRequestProcessor(executor);
+            }
+            return current;
+        }
     }
 
     /** Lets an {@link EarlyElection} judge pre-votes, and the {@link Voter} votes. */

@@ -112,7 +112,7 @@ public final class RaftNodeOptions extends NodeOptions {
         return notices;
     }
 
-    boolean logOnDisk() {
+    public boolean logOnDisk() {
         return logOnDisk;
     }
 
