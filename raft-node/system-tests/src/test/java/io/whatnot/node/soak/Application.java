@@ -20,10 +20,16 @@ import java.util.stream.Stream;
 final class Application {
     static final String SECRET_FILE = "secret.pem";
     static final String CLUSTER = "test";
+
+    /** Far fewer than by default, so that a run has many snapshots, and the log hides no leak. */
+    static final String SNAPSHOT_ENTRIES = "2000";
+
     private static final String READY = "the application is ready";
 
-    /** For the numbered processes, which come and go. So two cores have time for an update in each minute. */
-    private static final int SLOWDOWN = 6;
+    private static final List<String> BUSY = List.of("instance", "client", "etcd-client");
+
+    /** For all other processes, so that two cores have time for an update in each minute. */
+    private static final int SLOWDOWN = 10;
 
     private Application() {}
 
@@ -51,7 +57,7 @@ final class Application {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Path folder = Path.of(arguments[0]);
         String name = arguments[1];
-        Workers workers = new Workers(name.matches(".*-[0-9]+") ? SLOWDOWN : 1);
+        Workers workers = new Workers(BUSY.contains(name) ? 1 : SLOWDOWN);
         if (arguments[2].equals("etcd")) {
             EtcdWork.start(arguments[3], workers);
         } else {
@@ -81,6 +87,9 @@ final class Application {
         HikariDataSource pool = new HikariDataSource();
         pool.setJdbcUrl(arguments[3]);
         pool.setMaximumPoolSize(2);
-        return builder.withPeers(Peers.jdbc(pool)).withAddress(arguments[4]).build();
+        return builder.withPeers(Peers.jdbc(pool))
+                .withAddress(arguments[4])
+                .withNodeSetting("raft.snapshotEntries", SNAPSHOT_ENTRIES)
+                .build();
     }
 }

@@ -12,14 +12,22 @@ import java.util.ArrayList;
 import java.util.List;
 import org.h2.tools.Server;
 
-/** Four instances with TLS and a database, and a client. All instances share one temporary folder, as on one machine. */
+/**
+ * Four instances with TLS and a database, and a client. All instances share one temporary folder, as on one machine.
+ *
+ * <p>Two instances never restart. One loses its vote again and again, and so builds its node anew. That would hide a leak
+ * within a node, so the other keeps its vote.
+ */
 final class ElasticLife implements Life {
-    private static final int CHANGING = 3;
+    private static final int CHANGING = 2;
+
+    /** Long enough for an election, and too short for the new leader to remove the old one. */
+    private static final long LEADERS_PAUSE_MILLIS = 2_500;
 
     private final Path folder;
     private final Server database;
     private final int port;
-    private final Deployment others = new Deployment(number -> instance("instance-" + number, number));
+    private final Deployment others = new Deployment(number -> instance("instance-" + number, 1 + number));
     private final List<NodeProcess> steady = new ArrayList<>();
 
     ElasticLife(Path folder) throws IOException, SQLException {
@@ -47,13 +55,15 @@ final class ElasticLife implements Life {
     @Override
     public List<Probe> begin() throws IOException {
         steady.add(instance("instance", 0));
+        steady.add(instance("rejoining", 1));
         for (int i = 0; i < CHANGING; i++) {
             others.add();
         }
-        steady.add(Application.start(folder, "client", folder.resolve("tmp-client"), "client", endpoint(1)));
+        steady.add(Application.start(folder, "client", folder.resolve("tmp-client"), "client", endpoint(2)));
         return List.of(
                 new Probe("instance", steady.get(0), folder, folder.resolve("tmp-instances")),
-                new Probe("client", steady.get(1), folder, folder.resolve("tmp-client")));
+                new Probe("rejoining", steady.get(1), folder, folder.resolve("tmp-instances")),
+                new Probe("client", steady.get(2), folder, folder.resolve("tmp-client")));
     }
 
     @Override
@@ -67,8 +77,12 @@ final class ElasticLife implements Life {
     }
 
     @Override
-    public NodeProcess steadyMember() {
-        return steady.get(0);
+    public void pause() throws IOException, InterruptedException {
+        String log = steady.get(0).output();
+        if (log.lastIndexOf("This node is the leader") > log.lastIndexOf("Following ")) {
+            Life.pause(steady.get(0), LEADERS_PAUSE_MILLIS);
+        }
+        Life.pause(steady.get(1), PAUSE_MILLIS);
     }
 
     @Override

@@ -16,9 +16,13 @@ import java.util.stream.Stream;
 final class Probe {
     private static final int HEAP_MIB = 256;
 
-    /** The heap is resident from the start, so all memory beyond it is native. */
+    /** The heap is resident from the start, so all memory beyond it is native. A collection leaves no dead objects in it. */
     static final List<String> FLAGS = List.of(
-            "-Xms" + HEAP_MIB + "m", "-Xmx" + HEAP_MIB + "m", "-XX:+AlwaysPreTouch", "-XX:+ExitOnOutOfMemoryError");
+            "-Xms" + HEAP_MIB + "m",
+            "-Xmx" + HEAP_MIB + "m",
+            "-XX:+AlwaysPreTouch",
+            "-XX:MarkSweepDeadRatio=0",
+            "-XX:+ExitOnOutOfMemoryError");
 
     private static final int SAMPLES_PER_HISTOGRAM = 15;
 

@@ -22,7 +22,12 @@ final class ServersLife implements Life {
         this.folder = folder;
         List<String> flags = new ArrayList<>(Probe.FLAGS);
         flags.add("-Dio.netty.allocator.type=pooled"); // as in the launcher
-        cluster = ProcessCluster.start(folder, SERVERS, flags, ProcessCluster.WITH_ETCD);
+        cluster = ProcessCluster.start(
+                folder,
+                SERVERS,
+                flags,
+                ProcessCluster.WITH_ETCD,
+                "--raft.snapshotEntries=" + Application.SNAPSHOT_ENTRIES);
     }
 
     private NodeProcess client(String name) throws IOException {
@@ -38,7 +43,7 @@ final class ServersLife implements Life {
                 Application.start(folder, "etcd-client", folder.resolve("tmp-etcd"), "etcd", cluster.etcdEndpoint(0)));
         others.add();
         return List.of(
-                new Probe("server", steadyMember(), folder, cluster.data(0)),
+                new Probe("server", cluster.node(0), folder, cluster.data(0)),
                 new Probe("client", steady.get(0), folder, folder.resolve("tmp-clients")),
                 new Probe("etcd-client", steady.get(1), folder, folder.resolve("tmp-etcd")));
     }
@@ -64,8 +69,8 @@ final class ServersLife implements Life {
     }
 
     @Override
-    public NodeProcess steadyMember() {
-        return cluster.node(0);
+    public void pause() throws IOException, InterruptedException {
+        Life.pause(cluster.node(0), PAUSE_MILLIS);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.whatnot.cache.CoherentCache;
 import io.whatnot.client.ClusterSemaphore;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
+import io.whatnot.client.Op;
 import io.whatnot.client.Put;
 import io.whatnot.client.SubtreeCache;
 import io.whatnot.client.WatchSubscription;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /** What an instance of a service does with the SDK. The data in the cluster stays small. */
 final class ServiceWork {
@@ -22,42 +24,47 @@ final class ServiceWork {
 
     static void start(Namespace shop, String name, Workers workers) throws InterruptedException {
         workers.timed(
-                20,
+                100,
                 "own-lock",
                 round -> shop.lease("/locks/" + name + "/" + round).acquire().close());
         workers.every(
-                100,
+                500,
                 "shared-lock",
                 round -> shop.lease("/counter")
                         .call(lease -> shop.put("/counter", VALUE, Put.with().lease(lease))));
-        workers.every(100, "given-up", round -> {
+        workers.every(500, "given-up", round -> {
             CompletableFuture<LeaseContext> asked = shop.lease("/counter").acquireAsync();
             if (!asked.cancel(false)) {
                 asked.get().close();
             }
         });
         workers.every(
-                20,
+                200,
                 "cached-lock",
                 round -> shop.lease("/customers/" + (round / 200 + random(HOT_KEYS)))
                         .cached()
                         .acquire()
                         .close());
         ClusterSemaphore slots = shop.semaphore("/slots", 2);
-        workers.every(200, "semaphore", round -> {
+        workers.every(500, "semaphore", round -> {
             slots.acquire();
             slots.release();
         });
 
         workers.every(
-                50,
+                200,
                 "element",
                 round -> shop.put(
                         "/orders/" + name + "-" + round, VALUE, Put.with().ttl(Duration.ofSeconds(5))));
+        // Its events fill the history in the first third of a run.
+        Op[] puts = IntStream.range(0, 100)
+                .mapToObj(i -> Op.put("/stock/" + i, VALUE))
+                .toArray(Op[]::new);
+        workers.every(1_000, "transaction", round -> shop.transact().then(puts).commit());
         shop.keep("/instances/" + name, VALUE);
         SubtreeCache<String> orders = shop.cache("/orders", Value::text);
         orders.addListener((contents, changes) -> {});
-        workers.every(200, "watch", round -> {
+        workers.every(500, "watch", round -> {
             try (WatchSubscription own =
                             shop.watch("/locks/" + name + "/" + round).start((at, events) -> {});
                     WatchSubscription all =
@@ -70,8 +77,8 @@ final class ServiceWork {
 
         CoherentCache<Long, String> products =
                 CoherentCache.in(shop, "/products").maximumSize(1_000).build(key -> "product " + key);
-        workers.every(10, "cache-read", round -> products.get(round % 10 == 0 ? round : random(HOT_KEYS)));
-        workers.every(500, "cache-write", round -> products.update(random(HOT_KEYS), () -> {}));
+        workers.every(20, "cache-read", round -> products.get(round % 10 == 0 ? round : random(HOT_KEYS)));
+        workers.every(1_000, "cache-write", round -> products.update(random(HOT_KEYS), () -> {}));
     }
 
     private static long random(int bound) {

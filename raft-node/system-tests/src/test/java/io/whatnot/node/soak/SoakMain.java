@@ -16,9 +16,6 @@ public final class SoakMain {
     /** In a shorter run, the histories are still filling after the first third. */
     private static final long JUDGED_SECONDS_MIN = 3_600;
 
-    /** Long enough to lose the lead and the vote, and too short to lose the session. */
-    private static final long PAUSE_MILLIS = 5_000;
-
     private final Life life;
     private final List<Probe> probes;
     private final long begunAt;
@@ -64,15 +61,14 @@ public final class SoakMain {
 
     private List<Series> run(long seconds, Path chart) throws IOException, InterruptedException {
         List<Series> series = probes.stream().map(Probe::series).toList();
-        for (long minute = 0; now() < seconds; minute++) {
+        long minute = 0;
+        for (; now() < seconds; minute++) {
             life.update();
             sampleIfDue();
             if (minute % 5 == 1) {
                 life.crash();
             } else if (minute % 5 == 3) {
-                life.steadyMember().pause();
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-                life.steadyMember().resume();
+                life.pause();
             }
             do {
                 TimeUnit.SECONDS.sleep(1);
@@ -80,6 +76,7 @@ public final class SoakMain {
             } while (now() < Math.min(seconds, 60 * (minute + 1)));
             Files.writeString(chart, Chart.svg(series, Math.max(seconds, now())));
         }
+        System.out.println("There were " + minute + " updates in " + now() / 60 + " minutes.");
         return series;
     }
 
