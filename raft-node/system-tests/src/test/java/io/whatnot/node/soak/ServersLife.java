@@ -1,17 +1,22 @@
 package io.whatnot.node.soak;
 
+import io.whatnot.client.NamespaceManager;
 import io.whatnot.node.cluster.NodeProcess;
 import io.whatnot.node.cluster.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Three servers, two of which restart; a client that stays and one that is replaced; and etcd's clients at the first server. */
 final class ServersLife implements Life {
     private static final int SERVERS = 3;
+
+    /** Less than by default, so that it is full after the first third of a run, also on a slow machine. */
+    private static final long KEY_HISTORY_BYTES = 4 << 20;
 
     private final Path folder;
     private final ProcessCluster cluster;
@@ -37,8 +42,11 @@ final class ServersLife implements Life {
     }
 
     @Override
-    public List<Probe> begin() throws IOException {
+    public List<Probe> begin() throws IOException, InterruptedException {
         steady.add(client("client"));
+        try (NamespaceManager operator = NamespaceManager.connect(cluster.endpoint(0))) {
+            operator.admin().changeSettings(Map.of("keyHistoryBytesMax", KEY_HISTORY_BYTES));
+        }
         steady.add(
                 Application.start(folder, "etcd-client", folder.resolve("tmp-etcd"), "etcd", cluster.etcdEndpoint(0)));
         others.add();
