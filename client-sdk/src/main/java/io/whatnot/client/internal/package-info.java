@@ -8,6 +8,21 @@
  *
  * <p>{@link io.whatnot.client.internal.base.ClientLock} guards the state of all these layers, and runs the effects of
  * their changes in order.
+ *
+ * <p>Everything with a life cycle has an enum of states. Commands and watches share one {@code ClusterView}. It chooses
+ * nodes, and decides when the whole cluster refuses the client, or is another cluster.
+ *
+ * <h2>Decisions</h2>
+ *
+ * <ul>
+ *   <li><b>A client has no thread of its own for its state.</b> The thread that releases the lock runs the effects. A
+ *       thread of its own would add a wake-up to every request and every answer.
+ *   <li><b>A manager with a node in its own process still connects to it over a socket.</b> So there is only one kind
+ *       of connection to a cluster. It follows the leader, survives a failure of the local node, and authenticates like
+ *       any client.
+ *   <li><b>Opening a session creates a revision</b>, which becomes the session's id. So ids are unique over epochs,
+ *       without a second counter.
+ * </ul>
  */
 @NullMarked
 @Internal

@@ -4,6 +4,11 @@
  * io.whatnot.core.engine.leader.LeaderTerm} for each term that this node leads, and that object owns all the rest.
  *
  * <p>This package does not depend on client streams.
+ *
+ * <p>The term's duties run one at a time on a {@code TermLoop}, and need no locks. They begin an epoch or access
+ * control, append ticks, and ask the other nodes for their levels, ttls and memory. The loop drops timers and late
+ * answers once the term is over. In a cluster, its tasks and timers run on the log's loop. Requests go to the
+ * {@code Proposer} directly, on the loop that has read them.
  */
 @NullMarked
 @Internal

@@ -221,7 +221,14 @@ final class DocumentsTest {
     }
 
     private static List<Path> pages() throws IOException {
-        return files(".*\\.md", "docs", "README.md", "CHANGELOG.md", "SECURITY.md", "conf/package/README.md");
+        return files(
+                ".*\\.md",
+                "docs",
+                "README.md",
+                "CHANGELOG.md",
+                "SECURITY.md",
+                "conf/package/README.md",
+                "core/src/main/protobuf");
     }
 
     /** The files at or below the roots whose paths match. Skips the folders that a running build changes. */
