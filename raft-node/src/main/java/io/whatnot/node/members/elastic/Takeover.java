@@ -178,6 +178,14 @@ final class Takeover {
                 && loop.now() - since >= LEADERLESS_MILLIS) {
             self.drop("the record belongs to another cluster now");
         }
+        // It has missed its removal. Its old copy would bring back sessions, for which the next instance had to wait.
+        if (self.replica() != Report.Replica.NONE
+                && self.isLeaving()
+                && own != null
+                && generation.isGroupOf(own)
+                && record.voters().isEmpty()) {
+            self.drop("its cluster has ended");
+        }
         return record.isForHeir(self.id()) && self.lead(self.id(), generation, 0);
     }
 

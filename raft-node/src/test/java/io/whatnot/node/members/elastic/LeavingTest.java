@@ -10,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Planned stops, when the platform does not wait until the successors have the data. */
 class LeavingTest {
@@ -169,6 +170,28 @@ class LeavingTest {
         world.passUntil(() -> world.membership().voters().contains(next.seat.id));
 
         assertThat(next.seat.id).isEqualTo(id);
+    }
+
+    /** Its old copy has sessions that are closed by now, for which the next instance would wait. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLeaverThatHasMissedItsRemovalDoesNotBeginTheEndedClusterAgain(boolean hasFence) {
+        World world = hasFence ? World.ofDatabase(1).settledWith(3) : withGrace(World.Kind.RECORD, 1, 3, 45);
+        world.hasHolders = false;
+        SimulatedInstance slow =
+                world.running().filter(it -> !it.seat.serves()).findFirst().orElseThrow();
+        var id = slow.seat.id;
+        slow.stop();
+        world.passUntil(() -> !world.membership().voters().contains(id));
+        slow.pause(15_000);
+        world.running().filter(it -> it != slow).forEach(SimulatedInstance::stop);
+        world.passUntil(() -> world.running().count() == 1);
+        ClusterRecord ended = world.store.record();
+        assertThat(ended.voters()).isEmpty();
+
+        world.passUntil(() -> slow.hasEnded);
+
+        assertThat(world.store.record()).isEqualTo(ended);
     }
 
     @Test
