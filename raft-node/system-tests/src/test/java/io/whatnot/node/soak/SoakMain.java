@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 
 /** {@code scripts/soak}. The exit code is 1 if something grows or stops working, and 2 for wrong arguments. */
 public final class SoakMain {
-    private static final String USAGE = "scripts/soak [elastic|servers] [--seconds N]";
+    private static final String USAGE =
+            "scripts/soak [elastic|servers] [--seconds N], in this order and with a whole number";
     private static final long SAMPLE_SECONDS = 20;
     private static final long SECONDS_MIN = 120;
 
@@ -29,12 +30,12 @@ public final class SoakMain {
 
     public static void main(String[] arguments) throws IOException, InterruptedException, SQLException {
         String line = String.join(" ", arguments);
-        if (!line.matches("(elastic|servers)?( ?--seconds [0-9]{1,8})?")) {
+        if (!line.matches("(elastic|servers)?((^| )--seconds [0-9]{1,8})?")) {
             refuse("the arguments are \"" + line + "\"");
         }
         boolean hasServers = line.startsWith("servers");
         long seconds = line.contains("--seconds")
-                ? Long.parseLong(arguments[arguments.length - 1])
+                ? Long.parseLong(line.substring(line.lastIndexOf(' ') + 1))
                 : hasServers ? JUDGED_SECONDS_MIN : 2 * JUDGED_SECONDS_MIN;
         if (seconds < SECONDS_MIN) {
             refuse("--seconds is " + seconds + ", but a run takes at least " + SECONDS_MIN);
