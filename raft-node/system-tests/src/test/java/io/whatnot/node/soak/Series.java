@@ -12,11 +12,8 @@ record Series(String name, List<Sample> samples) {
     /** @param values without the gauges that the process does not have */
     record Sample(long second, Map<Gauge, Double> values) {}
 
-    /**
-     * The lowest values of the second and the last third of a run. In the first third, code is compiled and histories fill.
-     * The lowest value counts because logs, pools and connections come and go, while a leak raises the floor.
-     */
-    record Floors(Gauge gauge, double middle, double end) {
+    /** The levels of the second and the last third of a run. In the first third, code is compiled and histories fill. */
+    record Levels(Gauge gauge, double middle, double end) {
         boolean hasGrown() {
             return gauge.hasGrown(middle, end);
         }
@@ -27,17 +24,19 @@ record Series(String name, List<Sample> samples) {
         }
     }
 
-    List<Floors> floors() {
+    List<Levels> levels() {
         int third = samples.size() / 3;
-        List<Floors> floors = new ArrayList<>();
+        List<Levels> levels = new ArrayList<>();
         for (Gauge gauge : Gauge.values()) {
-            OptionalDouble middle = values(gauge, third, 2 * third).min();
-            OptionalDouble end = values(gauge, 2 * third, samples.size()).min();
+            OptionalDouble middle =
+                    gauge.levelOf(values(gauge, third, 2 * third).toArray());
+            OptionalDouble end =
+                    gauge.levelOf(values(gauge, 2 * third, samples.size()).toArray());
             if (middle.isPresent() && end.isPresent()) {
-                floors.add(new Floors(gauge, middle.getAsDouble(), end.getAsDouble()));
+                levels.add(new Levels(gauge, middle.getAsDouble(), end.getAsDouble()));
             }
         }
-        return floors;
+        return levels;
     }
 
     DoubleStream values(Gauge gauge, int from, int to) {

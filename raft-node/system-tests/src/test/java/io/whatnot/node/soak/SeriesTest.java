@@ -13,9 +13,9 @@ class SeriesTest {
         List<Series.Sample> samples = IntStream.range(0, 300)
                 .mapToObj(i -> new Series.Sample(20L * i, Map.of(gauge, value.applyAsDouble(i))))
                 .toList();
-        List<Series.Floors> floors = new Series("instance", samples).floors();
-        assertThat(floors).extracting(Series.Floors::gauge).containsExactly(gauge);
-        return floors.get(0).hasGrown();
+        List<Series.Levels> levels = new Series("instance", samples).levels();
+        assertThat(levels).extracting(Series.Levels::gauge).containsExactly(gauge);
+        return levels.get(0).hasGrown();
     }
 
     @Test
@@ -26,6 +26,14 @@ class SeriesTest {
     @Test
     void aSlowLeakShowsBelowALogThatIsCutNowAndThen() {
         assertThat(grows(Gauge.HEAP, i -> 60 + i % 23 + i * 0.03)).isTrue();
+    }
+
+    @Test
+    void aHistoryThatFillsAgainIsNoGrowthAndHidesNone() {
+        IntToDoubleFunction refilling = i -> Math.min(48, (i < 200 ? 18 : 22) + 4 * (i % 15));
+        assertThat(grows(Gauge.HEAP, refilling)).isFalse();
+        assertThat(grows(Gauge.HEAP, i -> refilling.applyAsDouble(i) + i * 0.03))
+                .isTrue();
     }
 
     @Test

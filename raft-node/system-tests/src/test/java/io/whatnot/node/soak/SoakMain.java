@@ -94,12 +94,13 @@ public final class SoakMain {
     private static boolean judge(List<Series> all, long seconds) {
         boolean isJudged = seconds >= JUDGED_SECONDS_MIN;
         boolean grows = false;
-        System.out.println("The lowest values of the second and the last third of the run:");
+        System.out.println(
+                "The second and the last third of the run (the upper quartile of the heap, and else the lowest value):");
         for (Series series : all) {
-            for (Series.Floors floors : series.floors()) {
-                boolean hasGrown = isJudged && floors.hasGrown();
+            for (Series.Levels levels : series.levels()) {
+                boolean hasGrown = isJudged && levels.hasGrown();
                 grows |= hasGrown;
-                System.out.println("  " + series.name() + ": " + floors + (hasGrown ? "  GROWS" : ""));
+                System.out.println("  " + series.name() + ": " + levels + (hasGrown ? "  GROWS" : ""));
             }
         }
         if (!isJudged) {
