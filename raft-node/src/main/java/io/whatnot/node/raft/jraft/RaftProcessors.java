@@ -39,8 +39,9 @@ public final class RaftProcessors {
             BooleanSupplier serves,
             BooleanSupplier stopping,
             List<RpcProcessor<?>> ours) {
+        Appends appends = new Appends(executor);
         List<RpcProcessor<?>> all = new ArrayList<>(ours);
-        all.add(new Appends(executor));
+        all.add(appends);
         all.add(new SnapshotChunks(executor));
         all.add(new InstallSnapshotRequestProcessor(executor));
         all.add(new PingRequestProcessor(executor));
