@@ -65,7 +65,17 @@ final class RefusedStartTest {
     }
 
     private static void assertThatNoThreadIsLeftBut(Set<Thread> expected) {
-        await().untilAsserted(() -> assertThat(threads()).isSubsetOf(expected));
+        await().untilAsserted(() -> assertThat(pools(threads())).isSubsetOf(pools(expected)));
+    }
+
+    /** A running node's pool may replace its threads. Their names have the pool's number, which no other pool gets. */
+    private static List<Object> pools(Set<Thread> threads) {
+        List<Object> pools = new ArrayList<>();
+        for (Thread thread : threads) {
+            String name = thread.getName();
+            pools.add(name.matches(".*-[0-9]+-[0-9]+") ? name.substring(0, name.lastIndexOf('-')) : thread);
+        }
+        return pools;
     }
 
     private void assertThatATakenPortLeavesNothing(String listen) throws IOException {
