@@ -13,6 +13,15 @@
  * </ul>
  *
  * <p>There is no clock, randomness, thread, I/O or configuration here, and no walk over an unordered collection.
+ *
+ * <h2>Reading the state while it changes</h2>
+ *
+ * <p>All data is in path-copying ordered maps. The apply thread edits a new {@code State}, and publishes it with one
+ * volatile write. It copies an object before the first change, and then edits the copy in place: {@code own(edit)}
+ * returns the object itself if this edit has created it, or else a copy.
+ *
+ * <p>So readers take no lock. To write a snapshot, to serve a listing, or to start a watch, a thread just keeps a
+ * reference to a {@code State}. To undo a failed command, the apply thread drops the new {@code State}.
  */
 @NullMarked
 @Internal

@@ -9,6 +9,12 @@
  * control, append ticks, and ask the other nodes for their levels, ttls and memory. The loop drops timers and late
  * answers once the term is over. In a cluster, its tasks and timers run on the log's loop. Requests go to the
  * {@code Proposer} directly, on the loop that has read them.
+ *
+ * <p>An entry waits a moment for more requests ({@code Linger}), although entries are cheap. Busy clients then share
+ * entries, and get more locks through.
+ *
+ * <p>A term's object ends with the lead, and its clock, its queue of requests and its rate limits end with it. So
+ * nothing has to be reset for a later term.
  */
 @NullMarked
 @Internal

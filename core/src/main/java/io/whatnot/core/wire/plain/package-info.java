@@ -6,6 +6,9 @@
  * io.whatnot.core.wire.plain.PlainConnection} takes out before gRPC's decoder. A client offers the extension by a setting.
  * Older nodes and proxies ignore that, and their streams stay with gRPC.
  *
+ * <p>A connection of their own would need its own TLS, name look-up, logins, pings and fall-back, and older nodes would
+ * log each attempt as an error.
+ *
  * <p>This is the only package of the module that uses Netty. The SDK and the node bring it.
  *
  * <h2>The format</h2>

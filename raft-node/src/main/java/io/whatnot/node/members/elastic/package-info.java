@@ -36,6 +36,17 @@
  * stands still while it is closed. The record names each voter's time, and {@code FenceWatch} waits for the longest.
  * {@code Peers.jdbc} is a {@code Directory}: instances enter themselves when they search, and the leader's
  * {@code Sweeper} removes the silent ones. So no instance has to renew its row.
+ *
+ * <h2>Reasons</h2>
+ *
+ * <p>A cluster is founded by one write to the record, not by counting peers or by the lowest address. Those rules make
+ * a second cluster when new instances can't see the old ones, and locks can't be merged later.
+ *
+ * <p>Two instances are two voters, not a voter and a spare. A spare can lag, and there is no disk.
+ *
+ * <p>No time-out is proof of death, not even an expired Kubernetes Lease, because the silent process may still serve.
+ * Only {@code trustAfter} accepts that. The fence is different: the process itself stops in time, as the holder of a
+ * lease does.
  */
 @NullMarked
 @Internal

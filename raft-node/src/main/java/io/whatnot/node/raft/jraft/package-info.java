@@ -17,6 +17,11 @@
  *       changes of the leader, a backlog of more than 64 entries or 128 KiB, and all events during a write of the
  *       metadata count as slow.
  * </ul>
+ *
+ * <h2>Elections</h2>
+ *
+ * <p>A follower checks its leader four times in an election time-out. JRaft checks only once, so it needs up to two
+ * time-outs to notice a dead leader.
  */
 @NullMarked
 @Internal

@@ -1,6 +1,7 @@
 /**
  * Serves etcd's methods by gRPC, directly on Netty's HTTP/2 codec. etcd's clients open a stream for each call, so the
- * transport is most of a call's cost; docs/decisions.md says why this is not grpc-java.
+ * transport is most of a call's cost. grpc-java does much work for a stream, and has no supported way to share a port
+ * with JSON.
  */
 @Internal
 @NullMarked
