@@ -14,7 +14,7 @@ check_names() {
   local name seen=' '
   [ $# -gt 0 ] || fail "Name the database or ports, as in $0 database, or $0 8081 8082"
   for name; do
-    [ "$name" = database ] || is_port "$name" || fail "\"$name\" is neither \"database\" nor a port up to 65535. Write, for example: $0 8081 8082"
+    [ "$name" = database ] || is_port "$name" || fail "\"$name\" is neither \"database\" nor a port from 1 to 65535. Write, for example: $0 8081 8082"
     [[ $seen != *" $name "* ]] || fail "$name is named twice. Name each process once."
     seen+="$name "
   done
