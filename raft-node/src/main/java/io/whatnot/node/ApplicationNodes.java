@@ -69,8 +69,6 @@ public final class ApplicationNodes implements NodeStarter {
      */
     private static <T> T onOwnThread(Callable<T> start) throws IOException {
         LibraryLogs.quiet();
-        // JRaft's pool keeps objects after their threads have ended, and an instance starts many threads in its life.
-        System.getProperties().putIfAbsent("jraft.recyclers.maxCapacityPerThread", "0");
         boolean wasInterrupted = Thread.interrupted();
         FutureTask<T> task = new FutureTask<>(() -> {
             if (wasInterrupted) {

@@ -89,6 +89,8 @@ public final class JRaftGlobals {
     /** Call before JRaft's node is created. Call {@link #release} with the same options after it has stopped. */
     synchronized void acquire(RaftNodeOptions options, Path descriptions) {
         keepDescriptionsIn(descriptions);
+        // JRaft's pool keeps up to 256 buffers for each thread, also after it has ended, and they only ever get larger.
+        System.getProperties().putIfAbsent("jraft.recyclers.maxCapacityPerThread", "0");
         makeAll(atFirstStart);
         ThreadFactory threads = Threads.named("whatnot-raft-appends-");
         // With the log in memory they handle only failures. More than one would leave a thread for each former peer.

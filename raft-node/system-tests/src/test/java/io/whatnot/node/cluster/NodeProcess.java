@@ -237,14 +237,7 @@ public final class NodeProcess implements AutoCloseable {
 
     /** How much of its heap is used by what is still needed, in MiB; garbage is collected for that. */
     long liveHeapMib() throws IOException, InterruptedException {
-        Process jcmd = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                        Long.toString(process.pid()),
-                        "GC.class_histogram")
-                .redirectErrorStream(true)
-                .start();
-        String histogram = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        jcmd.waitFor();
+        String histogram = jcmd("GC.class_histogram");
         return histogram
                         .lines()
                         .filter(line -> line.startsWith("Total"))
@@ -252,6 +245,20 @@ public final class NodeProcess implements AutoCloseable {
                         .findFirst()
                         .orElseThrow(() -> new AssertionError(histogram))
                 >> 20;
+    }
+
+    /** Returns the output of one of the JDK's diagnostic commands. */
+    public String jcmd(String command) throws IOException, InterruptedException {
+        Process jcmd = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                        "-J-XX:TieredStopAtLevel=1",
+                        Long.toString(process.pid()),
+                        command)
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        jcmd.waitFor();
+        return output;
     }
 
     /** Everything that this process, and those before it with the same file, printed. */

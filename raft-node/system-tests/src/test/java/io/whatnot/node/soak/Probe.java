@@ -2,7 +2,6 @@ package io.whatnot.node.soak;
 
 import io.whatnot.node.cluster.NodeProcess;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -52,9 +51,9 @@ final class Probe {
         try (Stream<Path> open = Files.list(proc.resolve("fd"))) {
             values.put(Gauge.OPEN_FILES, (double) open.count());
         }
-        String histogram = jcmd("GC.class_histogram");
+        String histogram = process.jcmd("GC.class_histogram");
         values.put(Gauge.HEAP, number(histogram, "Total", 2) / (1 << 20));
-        jcmd("System.trim_native_heap");
+        process.jcmd("System.trim_native_heap");
         String status = Files.readString(proc.resolve("status"));
         values.put(Gauge.NATIVE, number(status, "RssAnon:", 1) / 1024 - HEAP_MIB);
         values.put(Gauge.THREADS, number(status, "Threads:", 1));
@@ -63,7 +62,8 @@ final class Probe {
 
         if (series.samples().size() % SAMPLES_PER_HISTOGRAM == 0) {
             Files.writeString(folder.resolve(series.name() + "-classes-" + second + ".txt"), histogram);
-            Files.writeString(folder.resolve(series.name() + "-threads-" + second + ".txt"), jcmd("Thread.print"));
+            Files.writeString(
+                    folder.resolve(series.name() + "-threads-" + second + ".txt"), process.jcmd("Thread.print"));
         }
         series.samples().add(new Series.Sample(second, values));
         Files.writeString(
@@ -71,19 +71,6 @@ final class Probe {
                 second + " s: " + values + "\n",
                 StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND);
-    }
-
-    private String jcmd(String command) throws IOException, InterruptedException {
-        Process jcmd = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                        "-J-XX:TieredStopAtLevel=1",
-                        Long.toString(process.pid()),
-                        command)
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        jcmd.waitFor();
-        return output;
     }
 
     private static double number(String text, String firstWord, int column) {
