@@ -8,6 +8,7 @@ import io.whatnot.client.internal.base.ClientOptions;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
+import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.SessionCommand;
@@ -20,6 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes that say what makes no sense: whoever asked is told, nobody waits for ever, and nothing is left behind. */
 final class BadServersTest {
@@ -140,6 +143,21 @@ final class BadServersTest {
         cluster.clock.passMillis(200);
         a.comesBack();
         assertThat(cluster.await(put()).version()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 35", "1, 0"})
+    void aGrantOfAnotherLeaseIsNoLeaseAndTheRequestIsWithdrawn(long sessionsAway, long sequencesAway) {
+        LeaseContext first = ns.lease("/first").acquireAsync().join();
+        LeaseId other =
+                new LeaseId(first.id().session() + sessionsAway, first.id().sequence() + 1 + sequencesAway);
+        a.next(aCommand(), call -> call.answer(new Result.Granted(other, first.token(), 0)));
+
+        CompletableFuture<LeaseContext> asked = ns.lease("/x").acquireAsync();
+
+        assertThat(asked).isCompletedExceptionally();
+        assertThat(UnknownOutcomeTest.failure(asked).code()).isEqualTo(ErrorCode.INTERNAL);
+        assertThat(a.calls(FakeCall.of(LeaseCommand.Cancel.class))).hasSize(1);
     }
 
     @Test

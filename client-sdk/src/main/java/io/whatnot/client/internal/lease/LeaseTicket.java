@@ -193,7 +193,9 @@ final class LeaseTicket implements CommandCall.Tracker {
         } else if (result instanceof Result.Granted && session.state() == ClientSession.State.RECLAIMING) {
             // The grant is from an old epoch, and another client may hold the lease now. The request will be repeated.
             queued();
-        } else if (result instanceof Result.Granted grant) {
+        } else if (result instanceof Result.Granted grant
+                && grant.id().session() == session.id()
+                && grant.id().sequence() == call().sequence()) {
             done();
             ClientLease lease = acquire.isClaim()
                     ? new ClientClaim(keeper, session, acquire, owner, grant)
