@@ -55,14 +55,14 @@ final class ElasticLife implements Life {
     @Override
     public List<Probe> begin() throws IOException {
         steady.add(instance("instance", 0));
-        steady.add(instance("rejoining", 1));
+        steady.add(instance(Probe.REJOINING, 1));
         for (int i = 0; i < CHANGING; i++) {
             others.add();
         }
         steady.add(Application.start(folder, "client", folder.resolve("tmp-client"), "client", endpoint(2)));
         return List.of(
                 new Probe("instance", steady.get(0), folder, folder.resolve("tmp-instances")),
-                new Probe("rejoining", steady.get(1), folder, folder.resolve("tmp-instances")),
+                new Probe(Probe.REJOINING, steady.get(1), folder, folder.resolve("tmp-instances")),
                 new Probe("client", steady.get(2), folder, folder.resolve("tmp-client")));
     }
 

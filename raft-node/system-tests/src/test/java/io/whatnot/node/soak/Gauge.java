@@ -1,8 +1,6 @@
 package io.whatnot.node.soak;
 
 import java.util.Locale;
-import java.util.OptionalDouble;
-import java.util.stream.DoubleStream;
 
 /** What is measured in a process that never restarts. */
 enum Gauge {
@@ -23,17 +21,6 @@ enum Gauge {
         this.unit = unit;
         this.noise = noise;
         this.noiseShare = noiseShare;
-    }
-
-    /**
-     * The lowest value, because pools and connections come and go above it. For the heap it is the upper quartile: a node
-     * that is built anew fills its histories again, so its lowest heap only says how soon a sample came.
-     */
-    OptionalDouble levelOf(double[] values) {
-        return DoubleStream.of(values)
-                .sorted()
-                .skip(this == HEAP ? values.length * 3L / 4 : 0)
-                .findFirst();
     }
 
     /** Whether the difference is more than noise. */

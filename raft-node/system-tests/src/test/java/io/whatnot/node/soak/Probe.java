@@ -13,6 +13,9 @@ import java.util.stream.Stream;
 
 /** Measures a process from outside. Its files are the samples as text, and histograms of its heap and lists of its threads, to find what has grown. */
 final class Probe {
+    /** The name of the instance that builds its node anew again and again. */
+    static final String REJOINING = "rejoining";
+
     private static final int HEAP_MIB = 256;
 
     /** The heap is resident from the start, so all memory beyond it is native. A collection leaves no dead objects in it. */
@@ -35,7 +38,7 @@ final class Probe {
         this.process = process;
         this.folder = folder;
         this.temporary = temporary;
-        this.series = new Series(name, new ArrayList<>());
+        this.series = new Series(name, name.equals(REJOINING), new ArrayList<>());
     }
 
     Series series() {

@@ -8,7 +8,7 @@ import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /** The samples of one process. */
-record Series(String name, List<Sample> samples) {
+record Series(String name, boolean rejoins, List<Sample> samples) {
     /** @param values without the gauges that the process does not have */
     record Sample(long second, Map<Gauge, Double> values) {}
 
@@ -28,15 +28,24 @@ record Series(String name, List<Sample> samples) {
         int third = samples.size() / 3;
         List<Levels> levels = new ArrayList<>();
         for (Gauge gauge : Gauge.values()) {
-            OptionalDouble middle =
-                    gauge.levelOf(values(gauge, third, 2 * third).toArray());
-            OptionalDouble end =
-                    gauge.levelOf(values(gauge, 2 * third, samples.size()).toArray());
+            OptionalDouble middle = level(gauge, third, 2 * third);
+            OptionalDouble end = level(gauge, 2 * third, samples.size());
             if (middle.isPresent() && end.isPresent()) {
                 levels.add(new Levels(gauge, middle.getAsDouble(), end.getAsDouble()));
             }
         }
         return levels;
+    }
+
+    /**
+     * The lowest value, because logs, pools and connections come and go above it. An instance that rejoins fills its
+     * histories again, so its lowest heap only says how soon a sample came. There the upper quartile counts.
+     */
+    private OptionalDouble level(Gauge gauge, int from, int to) {
+        return values(gauge, from, to)
+                .sorted()
+                .skip(rejoins && gauge == Gauge.HEAP ? (to - from) * 3L / 4 : 0)
+                .findFirst();
     }
 
     DoubleStream values(Gauge gauge, int from, int to) {

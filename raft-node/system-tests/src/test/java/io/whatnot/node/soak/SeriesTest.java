@@ -10,10 +10,14 @@ import org.junit.jupiter.api.Test;
 
 class SeriesTest {
     private static boolean grows(Gauge gauge, IntToDoubleFunction value) {
+        return grows(gauge, false, value);
+    }
+
+    private static boolean grows(Gauge gauge, boolean rejoins, IntToDoubleFunction value) {
         List<Series.Sample> samples = IntStream.range(0, 300)
                 .mapToObj(i -> new Series.Sample(20L * i, Map.of(gauge, value.applyAsDouble(i))))
                 .toList();
-        List<Series.Levels> levels = new Series("instance", samples).levels();
+        List<Series.Levels> levels = new Series("instance", rejoins, samples).levels();
         assertThat(levels).extracting(Series.Levels::gauge).containsExactly(gauge);
         return levels.get(0).hasGrown();
     }
@@ -31,8 +35,17 @@ class SeriesTest {
     @Test
     void aHistoryThatFillsAgainIsNoGrowthAndHidesNone() {
         IntToDoubleFunction refilling = i -> Math.min(48, (i < 200 ? 18 : 22) + 4 * (i % 15));
-        assertThat(grows(Gauge.HEAP, refilling)).isFalse();
-        assertThat(grows(Gauge.HEAP, i -> refilling.applyAsDouble(i) + i * 0.03))
+        assertThat(grows(Gauge.HEAP, true, refilling)).isFalse();
+        assertThat(grows(Gauge.HEAP, true, i -> refilling.applyAsDouble(i) + i * 0.03))
+                .isTrue();
+    }
+
+    /** gRPC keeps a refused connection until its keep-alive is over, and a faster machine tries more of them. */
+    @Test
+    void memoryThatIsFreedAgainIsNoGrowthAndHidesNone() {
+        IntToDoubleFunction connecting = i -> 61 + (i > 200 && i % 3 > 0 ? 5 : 0);
+        assertThat(grows(Gauge.HEAP, connecting)).isFalse();
+        assertThat(grows(Gauge.HEAP, i -> connecting.applyAsDouble(i) + i * 0.03))
                 .isTrue();
     }
 

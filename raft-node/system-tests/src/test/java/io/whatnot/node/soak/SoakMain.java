@@ -95,7 +95,7 @@ public final class SoakMain {
         boolean isJudged = seconds >= JUDGED_SECONDS_MIN;
         boolean grows = false;
         System.out.println(
-                "The second and the last third of the run (the upper quartile of the heap, and else the lowest value):");
+                "The lowest values of the second and the last third (of a rejoining heap, the upper quartile):");
         for (Series series : all) {
             for (Series.Levels levels : series.levels()) {
                 boolean hasGrown = isJudged && levels.hasGrown();
