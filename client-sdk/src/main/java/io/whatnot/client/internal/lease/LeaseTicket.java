@@ -14,6 +14,7 @@ import io.whatnot.client.internal.session.ClientSession;
 import io.whatnot.client.internal.session.CommandCall;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
+import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Result.Refused;
 import java.util.Objects;
@@ -194,8 +195,7 @@ final class LeaseTicket implements CommandCall.Tracker {
             // The grant is from an old epoch, and another client may hold the lease now. The request will be repeated.
             queued();
         } else if (result instanceof Result.Granted grant
-                && grant.id().session() == session.id()
-                && grant.id().sequence() == call().sequence()) {
+                && grant.id().equals(new LeaseId(session.id(), call().sequence()))) {
             done();
             ClientLease lease = acquire.isClaim()
                     ? new ClientClaim(keeper, session, acquire, owner, grant)
