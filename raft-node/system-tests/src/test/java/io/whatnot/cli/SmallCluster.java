@@ -1,10 +1,14 @@
 package io.whatnot.cli;
 
+import static org.awaitility.Awaitility.await;
+
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.testing.FreePorts;
 import io.whatnot.node.WhatnotNode;
 import io.whatnot.node.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -54,6 +58,9 @@ final class SmallCluster implements AutoCloseable {
                             null),
                     why -> {}));
         }
+        // A new cluster serves at level 1 for a moment, where it has fewer commands and settings.
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> nodes.stream().allMatch(node -> node.status().getFeatureLevel() == FeatureLevel.NEWEST));
     }
 
     /** Lets the first node create a key namespace, as if it had the port for etcd's clients. */
