@@ -62,7 +62,9 @@ final class OutOfMemoryTest {
                 "--nodes=n1=" + String.join("/", endpoints));
         try (NodeProcess node =
                 NodeProcess.start(folder.resolve("n1.log"), NodeThatSwallowsTheError.class, flags, arguments)) {
-            await().atMost(Duration.ofSeconds(60)).until(() -> !node.isAlive());
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(
+                            () -> assertThat(node.isAlive()).as(node::output).isFalse());
             assertThat(node.awaitExit()).as("exit code").isEqualTo(3);
             assertThat(node.output()).contains("The node's heap is full");
         }
