@@ -8,6 +8,29 @@ public interface Scheduler {
     /** Runs a task once, not before that many milliseconds have passed. The task must not block. */
     Timer schedule(long delayMillis, Runnable task);
 
+    /** Runs a task again and again, each time after that pause, also if it throws. The task must not block. */
+    default Timer repeat(long pauseMillis, Runnable task) {
+        final class Repetition implements Runnable, Timer {
+            private volatile boolean isCancelled;
+
+            @Override
+            public void run() {
+                if (!isCancelled) {
+                    schedule(pauseMillis, this);
+                    task.run();
+                }
+            }
+
+            @Override
+            public void cancel() {
+                isCancelled = true;
+            }
+        }
+        Repetition repetition = new Repetition();
+        schedule(pauseMillis, repetition);
+        return repetition;
+    }
+
     /** Runs a task on the event loop of the timers. Runs it at once if the caller is on that loop, or if there is none. */
     default void runOnLoop(Runnable task) {
         task.run();

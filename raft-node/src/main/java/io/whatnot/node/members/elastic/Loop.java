@@ -50,6 +50,11 @@ final class Loop implements Executor {
         return scheduler.schedule(millis, task);
     }
 
+    /** For work that must go on after an {@link OutOfMemoryError}. */
+    Scheduler.Timer every(long millis, Runnable task) {
+        return scheduler.repeat(millis, task);
+    }
+
     /** Returns a future that completes on the loop. */
     <T> CompletableFuture<T> back(CompletableFuture<T> elsewhere) {
         return elsewhere.whenCompleteAsync((result, failure) -> {}, this);

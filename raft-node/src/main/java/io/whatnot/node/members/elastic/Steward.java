@@ -2,6 +2,7 @@ package io.whatnot.node.members.elastic;
 
 import io.whatnot.core.engine.base.ReplicatedLog.SessionKey;
 import io.whatnot.core.platform.Platform;
+import io.whatnot.core.time.Scheduler;
 import io.whatnot.node.members.elastic.seat.Generation;
 import io.whatnot.node.members.elastic.seat.MemberId;
 import io.whatnot.node.members.elastic.seat.Membership;
@@ -47,6 +48,7 @@ final class Steward {
     private final Recorder recorder;
     private final Deaths deaths;
     private final Sweeper sweeper;
+    private final Scheduler.Timer ticks;
     private final Runnable changed;
     private final Set<MemberId> ended = new HashSet<>();
     private final Set<MemberId> silent = new HashSet<>();
@@ -90,6 +92,7 @@ final class Steward {
         this.tickedAt = loop.now();
         this.lookedAt = loop.longAgo();
         loop.execute(this::tick);
+        this.ticks = loop.every(TICK_MILLIS, this::tick);
     }
 
     /** Whether this instance still serves in this term. */
@@ -111,6 +114,7 @@ final class Steward {
 
     void close() {
         isClosed = true;
+        ticks.cancel();
         recorder.close();
     }
 
@@ -118,7 +122,6 @@ final class Steward {
         if (isClosed) {
             return;
         }
-        loop.after(TICK_MILLIS, this::tick);
         act();
         tickedAt = loop.now();
         checkIns.forgetOld();

@@ -1,6 +1,7 @@
 package io.whatnot.node.members.elastic;
 
 import io.whatnot.core.embedded.ElasticNode.Condition;
+import io.whatnot.core.time.Scheduler;
 import io.whatnot.node.members.elastic.seat.Host;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -33,10 +34,11 @@ final class Vitals {
     private @Nullable Long firstAnswerAt;
     private int leadersCopies;
     private String leadersPause = "";
+    private Scheduler.Timer looks = () -> {};
     private volatile long lookedAt;
     private volatile boolean isStopped;
 
-    /** @param changed runs when the replica was stopped */
+    /** @param changed runs when the replica was stopped, and after a full heap */
     Vitals(
             Loop loop,
             ThisInstance self,
@@ -71,10 +73,11 @@ final class Vitals {
 
     /** Looks now, and from then on each second. */
     void watch() {
-        if (isStopped) {
-            return;
-        }
-        loop.after(Watchdog.LOOK_MILLIS, this::watch);
+        looks = loop.every(Watchdog.LOOK_MILLIS, this::look);
+        look();
+    }
+
+    private void look() {
         lookedAt = loop.now();
         String shortage = self.room().shortage();
         self.has(host.room());
@@ -122,6 +125,7 @@ final class Vitals {
 
     void stop() {
         isStopped = true;
+        looks.cancel();
         condition = new Condition(condition.unready(), "", "", 0, "");
     }
 }

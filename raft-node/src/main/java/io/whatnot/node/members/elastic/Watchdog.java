@@ -47,7 +47,7 @@ final class Watchdog {
     }
 
     /**
-     * Returns whether it has sealed the replica.
+     * Returns whether the instance needs a new step: the replica was sealed, or a full heap may have lost the next one.
      *
      * @param works whether the instance has the role that it should have, and its client gets a session
      */
@@ -69,7 +69,7 @@ final class Watchdog {
         boolean isStuck = stuckLooks >= (isSuspicious() ? STUCK_LOOKS_AFTER_ERROR : STUCK_LOOKS);
         boolean canBeSpared = status.membership().voters().size() >= Plan.SAFE_VOTERS;
         if (self.replica() != Report.Replica.RUNNING || !(isStuck || (wasFull && canBeSpared))) {
-            return false;
+            return wasFull;
         }
         if (isStuck) {
             LOG.error(

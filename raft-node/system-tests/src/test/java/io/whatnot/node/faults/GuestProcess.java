@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /** An application with an instance. It answers each line of its input with a line that begins with "= ". */
 final class GuestProcess {
+    private static final long CHOKE_NANOS = Duration.ofSeconds(4).toNanos();
+
     private static Object @Nullable [] rows;
 
     private GuestProcess() {}
@@ -32,7 +34,7 @@ final class GuestProcess {
             } catch (RuntimeException e) {
                 answer = e.toString();
             }
-            System.out.println("= " + answer);
+            System.out.println("\n= " + answer); // a full heap may have cut off the log's last line
         }
         Runtime.getRuntime().halt(0);
     }
@@ -42,6 +44,7 @@ final class GuestProcess {
             case "lock" ->
                 shop.lease(words[1]).waitTimeout(Duration.ofSeconds(60)).acquire();
             case "overflow" -> overflow();
+            case "choke" -> choke();
             case "ready" -> {
                 return whatnot.readiness().problem().orElse("ok");
             }
@@ -63,6 +66,17 @@ final class GuestProcess {
             fill(bytes);
         }
         Thread.sleep(700);
+        rows = null;
+    }
+
+    /** Takes each byte that becomes free, for so long that all timers of the instance are due meanwhile. */
+    private static void choke() {
+        fill(1 << 20);
+        fill(1 << 10);
+        long begun = System.nanoTime();
+        while (System.nanoTime() - begun < CHOKE_NANOS) {
+            fill(0);
+        }
         rows = null;
     }
 

@@ -50,7 +50,9 @@ final class GuestProcessesTest {
         String ask(String command) throws IOException {
             process.tell(command);
             asked++;
-            await().atMost(PATIENCE).until(() -> lines("= ").size() == asked);
+            await().atMost(PATIENCE)
+                    .untilAsserted(
+                            () -> assertThat(lines("= ")).as(process::output).hasSize(asked));
             return lines("= ").get(asked - 1).substring(2);
         }
 
@@ -59,6 +61,11 @@ final class GuestProcessesTest {
                     .lines()
                     .filter(line -> line.startsWith(start))
                     .toList();
+        }
+
+        void awaitOutput(String text) {
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(process.output()).contains(text));
         }
 
         void awaitAnswer(String command, String expected) {
@@ -91,7 +98,7 @@ final class GuestProcessesTest {
 
         Application full = all.get(1);
         full.ask(Ballast.FILL);
-        await().atMost(PATIENCE).until(() -> full.process.output().contains("its heap is"));
+        full.awaitOutput("its heap is");
         assertThat(first.ask("lock /till")).isEqualTo("ok");
         full.ask(Ballast.FREE);
 
@@ -111,11 +118,20 @@ final class GuestProcessesTest {
         hit.ask("lock /before");
         hit.ask("overflow");
 
-        await().atMost(PATIENCE).until(() -> hit.process.output().contains("-XX:+ExitOnOutOfMemoryError"));
+        hit.awaitOutput("-XX:+ExitOnOutOfMemoryError");
         all.get(1).awaitAnswer("lock /of-another", "ok");
         await().atMost(PATIENCE)
                 .until(() -> !hit.ask("live").equals("ok")
                         || (hit.ask("lock /after").equals("ok")
                                 && hit.ask("copies").equals("3")));
+    }
+
+    @Test
+    void anInstanceNoticesAFullHeapThatLeftItNoMemoryToLook() throws IOException {
+        Application alone = new Application();
+        alone.awaitAnswer("ready", "ok");
+        alone.ask("choke");
+
+        alone.awaitOutput("-XX:+ExitOnOutOfMemoryError");
     }
 }

@@ -5,8 +5,10 @@ import java.io.File;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
 import java.lang.ref.SoftReference;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Measures what an application's process and its temporary folder have left. It never asks for a collection. */
 final class RoomGauge {
@@ -18,6 +20,10 @@ final class RoomGauge {
 
     /** One large request of the application is no shortage. */
     private static final int SHORT_READINGS = 10;
+
+    private static final List<MemoryPoolMXBean> OLD_POOLS = ManagementFactory.getMemoryPoolMXBeans().stream()
+            .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
+            .toList();
 
     private final File folder;
     private final long stateBytesMax;
@@ -55,10 +61,13 @@ final class RoomGauge {
 
     /** Two collections in a row after a long calm can clear the canary too. */
     private static boolean wasEverFull() {
-        return ManagementFactory.getMemoryPoolMXBeans().stream()
-                .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
-                .map(MemoryPoolMXBean::getPeakUsage)
-                .anyMatch(peak -> peak != null && peak.getUsed() >= peak.getMax() / 100 * RELIEVED_PERCENT);
+        for (MemoryPoolMXBean pool : OLD_POOLS) { // no stream, whose classes might fail to load just now, and for good
+            MemoryUsage peak = pool.getPeakUsage();
+            if (peak != null && peak.getUsed() >= peak.getMax() / 100 * RELIEVED_PERCENT) {
+                return true;
+            }
+        }
+        return false;
     }
 
     Room of(int heapPercent, long freeDiskBytes) {
