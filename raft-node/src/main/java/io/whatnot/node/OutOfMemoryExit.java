@@ -1,5 +1,6 @@
 package io.whatnot.node;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.sun.management.GarbageCollectionNotificationInfo;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.io.FileDescriptor;
@@ -13,6 +14,7 @@ import java.lang.management.MemoryUsage;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import javax.management.Notification;
@@ -58,6 +60,8 @@ final class OutOfMemoryExit {
                     + ". Start it again with more heap (-Xmx), or delete elements first.\n")
             .getBytes(StandardCharsets.UTF_8);
 
+    private static final CountDownLatch FIRST_CHECK = new CountDownLatch(1);
+
     private OutOfMemoryExit() {}
 
     /** From now on the process ends when it is out of memory. */
@@ -76,6 +80,9 @@ final class OutOfMemoryExit {
                 emitter.addNotificationListener((event, unused) -> collected(event), null, null);
             }
         }
+        // A class that is first needed when the heap is full may fail to load, and for good. So rehearse.
+        System.gc();
+        Uninterruptibles.awaitUninterruptibly(FIRST_CHECK, PROBE_MILLIS, TimeUnit.MILLISECONDS);
         Thread probe = new Thread(OutOfMemoryExit::probe, "whatnot-memory");
         probe.setDaemon(true);
         probe.start();
@@ -98,12 +105,13 @@ final class OutOfMemoryExit {
         }
         GarbageCollectionNotificationInfo collection =
                 GarbageCollectionNotificationInfo.from((CompositeData) event.getUserData());
-        if (!collection.getGcAction().equals(FULL_COLLECTION) || NOT_FOR_HEAP.contains(collection.getGcCause())) {
-            return;
-        }
         long heap = Runtime.getRuntime().maxMemory();
         long before = used(collection.getGcInfo().getMemoryUsageBeforeGc());
         long after = used(collection.getGcInfo().getMemoryUsageAfterGc());
+        FIRST_CHECK.countDown();
+        if (!collection.getGcAction().equals(FULL_COLLECTION) || NOT_FOR_HEAP.contains(collection.getGcCause())) {
+            return;
+        }
         if (after >= heap / 10 * 9 && before - after < heap / 100) {
             exit();
         }
