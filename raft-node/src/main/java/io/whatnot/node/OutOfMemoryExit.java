@@ -82,7 +82,9 @@ final class OutOfMemoryExit {
         }
         // A class that is first needed when the heap is full may fail to load, and for good. So rehearse.
         System.gc();
-        Uninterruptibles.awaitUninterruptibly(FIRST_CHECK, PROBE_MILLIS, TimeUnit.MILLISECONDS);
+        if (!Uninterruptibles.awaitUninterruptibly(FIRST_CHECK, PROBE_MILLIS, TimeUnit.MILLISECONDS)) {
+            LOG.debug("the JVM has not reported a collection yet");
+        }
         Thread probe = new Thread(OutOfMemoryExit::probe, "whatnot-memory");
         probe.setDaemon(true);
         probe.start();
