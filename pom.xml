@@ -85,6 +85,7 @@
     <palantir.version>2.103.0</palantir.version>
     <test.output.redirected>true</test.output.redirected>
     <test.jvm.args></test.jvm.args>
+    <tests.heap></tests.heap>
     <!-- JUnit tags; docs/testing.md says what runs these tests. -->
     <tests.excluded>slow,faults,releases,thorough,benchmark</tests.excluded>
     <!-- So many JVMs run the test classes of a module side by side. -->
@@ -231,7 +232,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>-XX:-OmitStackTraceInFastThrow -XX:+UseParallelGC -Xmn256m ${tests.compiler} ${test.jvm.args}</argLine>
+            <argLine>-XX:-OmitStackTraceInFastThrow -XX:+UseParallelGC -Xmn256m ${tests.heap} ${tests.compiler} ${test.jvm.args}</argLine>
             <runOrder>${tests.order}</runOrder>
             <forkCount>${tests.jvms}</forkCount>
             <excludedGroups>${tests.excluded}</excludedGroups>
@@ -301,6 +302,8 @@
       <activation><property><name>tests.full</name></property></activation>
       <properties>
         <tests.compiler>-XX:TieredStopAtLevel=4</tests.compiler>
+        <!-- A heap that grows does so by full collections. With three large logs in one JVM, they outlast an election. -->
+        <tests.heap>-Xms2g</tests.heap>
       </properties>
     </profile>
     <profile>

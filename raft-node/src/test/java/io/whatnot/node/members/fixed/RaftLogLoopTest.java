@@ -164,6 +164,7 @@ final class RaftLogLoopTest extends WithLogs {
         int entries = TestSize.of(100_000, 1_000_000);
         snapshotEntries = 2 * entries;
         snapshotBytes = 200 << 20;
+        System.gc(); // what earlier tests have left would cause a long pause when the logs are large
         Map<Told, RaftLog> nodes = startThree();
         Told leader = awaitLeader(nodes);
         RaftLog leading = Objects.requireNonNull(nodes.get(leader));
