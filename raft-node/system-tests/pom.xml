@@ -77,4 +77,15 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>full-size</id>
+      <activation><property><name>tests.full</name></property></activation>
+      <properties>
+        <!-- At full size the tests compute more than they wait, and five JVMs starve each other's nodes. -->
+        <tests.jvms>3</tests.jvms>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -354,8 +354,11 @@ final class ClusterScriptTest {
         return pids;
     }
 
+    /** Java calls a process alive that has ended, until its parent has collected it. That one has no command. */
     private static boolean isAlive(String pid) {
-        return ProcessHandle.of(Long.parseLong(pid)).map(ProcessHandle::isAlive).orElse(false);
+        return ProcessHandle.of(Long.parseLong(pid))
+                .flatMap(process -> process.info().command())
+                .isPresent();
     }
 
     private static boolean standsStill(String pid) throws IOException {
