@@ -96,6 +96,18 @@ final class UnknownOutcomeTest {
     }
 
     @Test
+    void theMessageKeepsTheRefusalThoughOtherCallsWereServedSince() {
+        put().join();
+        a.every(aCommand(), FakeNode.noLeader());
+        CompletableFuture<?> put = put();
+        for (int i = 0; i < 5_200; i++) {
+            ns.getAsync("/x", Consistency.LINEARIZABLE).join();
+            cluster.clock.passMillis(1);
+        }
+        assertThat(failure(put)).hasMessageContaining("knows no leader");
+    }
+
+    @Test
     void aCallerIsToldAtHisDeadlineAndNotBefore() {
         a.cannotBeReached();
         CompletableFuture<?> put = put();

@@ -344,12 +344,14 @@ public final class RequestSender {
             String why = "could not " + call + " in " + call.attempts + " attempts: " + last.message();
             return new WhatnotException(last.code(), outcome, why, last.detail());
         }
+        // The connection forgets a refusal when it serves another call.
+        String heard = last != null && connections.isServed() ? last.message() : connections.lastHeard();
         ErrorCode code =
                 outcome == Outcome.UNKNOWN && connections.isReached() ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE;
         return new WhatnotException(
                 call.wasRefusedWith(ErrorCode.RECOVERING) ? ErrorCode.RECOVERING : code,
                 outcome,
-                "could not " + call + " in time: " + connections.lastHeard());
+                "could not " + call + " in time: " + heard);
     }
 
     private void giveUp(PendingCall call, WhatnotException why) {
