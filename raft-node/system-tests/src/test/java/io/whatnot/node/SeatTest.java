@@ -55,6 +55,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Hosts and seats on real ports. The test decides what an instance would decide. */
 @Timeout(180)
@@ -283,6 +285,32 @@ final class SeatTest {
         assertThatThrownBy(one.seat::seal).hasMessageContaining("has damaged its replica");
         one.seat.close();
         failures.clear();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLeaderThatLackedTheMemoryToStopCanStopLater(boolean closes) throws Exception {
+        Place one = new Place().lead(FIRST);
+        Place two = one.add(Change.ADD_VOTER, new Place(), FIRST);
+        Place three = one.add(Change.ADD_VOTER, new Place(), FIRST);
+        Runnable stop = closes ? one.seat::close : one.seat::seal;
+        ThreadLocal<String> noNewThread = new InheritableThreadLocal<>() {
+            @Override
+            protected String childValue(String parent) {
+                throw new OutOfMemoryError("of a test");
+            }
+        };
+        one.seat.distrustThreads();
+        noNewThread.set("");
+        try {
+            assertThatThrownBy(stop::run).hasMessage("of a test");
+        } finally {
+            noNewThread.remove();
+        }
+
+        stop.run();
+
+        soon().until(() -> two.seat.status().serves() || three.seat.status().serves());
     }
 
     @Test

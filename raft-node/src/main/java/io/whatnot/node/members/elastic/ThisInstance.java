@@ -46,6 +46,8 @@ final class ThisInstance {
     private MemberId id;
     /** Null while no seat can be opened, and after the end. */
     private @Nullable Seat seat;
+    /** Kept until it has closed, which a full heap can interrupt. Its heartbeats would prevent an election. */
+    private @Nullable Seat formerSeat;
 
     private Platform.@Nullable Identity identity;
     private @Nullable Generation generation;
@@ -373,8 +375,9 @@ final class ThisInstance {
         if (replica != Report.Replica.NONE && !isLeaving()) {
             LOG.info("This instance drops its copy of the data, and goes on as a client: {}.", why);
         }
-        closeSeat();
-        id = newId(id.endpoint());
+        MemberId next = newId(id.endpoint());
+        giveUpSeat();
+        id = next;
         tryToOpen();
     }
 
@@ -400,6 +403,7 @@ final class ThisInstance {
 
     /** Returns the problem; empty if there is a seat now, or none is needed. */
     String tryToOpen() {
+        closeFormerSeat();
         try {
             if (seat == null && !isClosing) {
                 open();
@@ -412,12 +416,21 @@ final class ThisInstance {
     }
 
     void closeSeat() {
-        Seat old = seat;
+        giveUpSeat();
+        closeFormerSeat();
+    }
+
+    private void giveUpSeat() {
         droppedBytes = Math.max(droppedBytes, status().stateBytes());
+        formerSeat = seat == null ? formerSeat : seat;
         seat = null;
         replica = Report.Replica.NONE;
-        if (old != null) {
-            old.close();
+    }
+
+    private void closeFormerSeat() {
+        if (formerSeat != null) {
+            formerSeat.close();
+            formerSeat = null;
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.whatnot.node.members.elastic;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whatnot.node.members.elastic.seat.MemberId;
 import io.whatnot.node.members.elastic.seat.Room;
@@ -176,6 +177,22 @@ class GuestTest {
 
         assertThat(world.losses).isZero();
         assertThat(world.running().filter(it -> before.contains(it.seat.id))).hasSize(1);
+    }
+
+    @Test
+    void aLeaderThatLacksTheMemoryToCloseItsSeatClosesItLater() {
+        World world = World.with(World.Kind.RECORD, 3);
+        SimulatedInstance hit = voter(world, true);
+        SimulatedSeat old = hit.seat;
+        old.lacksMemoryToClose = true;
+        old.owner.failed("its heap is full");
+        assertThatThrownBy(() -> world.pass(1_000)).hasMessage("of a test");
+
+        world.pass(10_000);
+        assertThat(old.serves()).isFalse();
+        assertThat(hit.seat.id).isNotEqualTo(old.id);
+        world.settle();
+        assertThat(world.losses).isZero();
     }
 
     @Test

@@ -53,6 +53,8 @@ final class SimulatedSeat implements Seat {
     /** Its apply thread has died. */
     boolean appliesNothing;
 
+    boolean lacksMemoryToClose;
+
     private boolean isPaused;
     private long applied;
     private final SimulatedInstance instance;
@@ -108,6 +110,10 @@ final class SimulatedSeat implements Seat {
 
     @Override
     public void close() {
+        if (lacksMemoryToClose) {
+            lacksMemoryToClose = false;
+            throw new OutOfMemoryError("of a test");
+        }
         seal();
     }
 

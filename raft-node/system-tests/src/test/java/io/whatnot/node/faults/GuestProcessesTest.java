@@ -1,5 +1,6 @@
 package io.whatnot.node.faults;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -70,7 +71,9 @@ final class GuestProcessesTest {
 
         void awaitAnswer(String command, String expected) {
             await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(ask(command)).isEqualTo(expected));
+                    .untilAsserted(() -> assertThat(ask(command))
+                            .as(GuestProcessesTest.this::outputs)
+                            .isEqualTo(expected));
         }
     }
 
@@ -78,6 +81,12 @@ final class GuestProcessesTest {
     void stop() throws IOException {
         all.forEach(application -> application.process.close());
         server.close();
+    }
+
+    private String outputs() {
+        return all.stream()
+                .map(each -> each.name + " printed:\n" + each.process.output())
+                .collect(joining());
     }
 
     /** Returns the leader. */

@@ -43,6 +43,7 @@ final class RaftSeat implements Seat {
     private boolean trustsThreads = true;
     private boolean isWhole = true;
     private volatile boolean closed;
+    private boolean isDropped;
 
     RaftSeat(MemberId id, Owner owner, ReplicaOptions options, RaftPort port, Path folder, ElasticHost.Nodes nodes)
             throws IOException {
@@ -118,14 +119,13 @@ final class RaftSeat implements Seat {
         trustsThreads = false;
     }
 
-    /** Returns whether the replica was running. */
+    /** Returns whether the replica was running. If an error, such as a full heap, interrupts it, it can be repeated. */
     private boolean stop() {
         Replica replica = log.replica();
         RaftRpcClient client = peers;
         if (replica == null || client == null) {
             return false;
         }
-        peers = null;
         if (trustsThreads) {
             replica.close();
         } else {
@@ -133,6 +133,7 @@ final class RaftSeat implements Seat {
         }
         client.shutdown();
         log.sealed();
+        peers = null;
         return true;
     }
 
@@ -240,9 +241,10 @@ final class RaftSeat implements Seat {
 
     @Override
     public void close() {
-        if (!closed) {
-            closed = true;
-            stop();
+        closed = true;
+        stop();
+        if (!isDropped) {
+            isDropped = true;
             closeNode.run();
             store.drop();
         }
