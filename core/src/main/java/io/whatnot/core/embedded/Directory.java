@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * calling instance, and the leader removes those that it does not hear from.
  */
 public interface Directory extends Platform {
-    /** Takes these endpoints off the list. An instance that still runs enters itself again when it looks for a leader. */
+    /** Takes these endpoints off the list. An instance that still runs enters itself again. */
     void remove(Collection<String> endpoints) throws IOException;
 
     /** The secret that the directory keeps, as of the last call of {@link #endpoints}; null if it keeps none. */

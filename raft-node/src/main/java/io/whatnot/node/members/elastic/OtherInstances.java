@@ -53,7 +53,8 @@ final class OtherInstances {
             long againMillis,
             int copies,
             OptionalLong renewalAgeMillis,
-            String pause) {}
+            String pause,
+            boolean isUnlisted) {}
 
     /** The answers of several instances, and why the rest gave none; both by endpoint. */
     record Answers(Map<String, Answer> answers, Map<String, Absence> problems) {
@@ -143,7 +144,8 @@ final class OtherInstances {
                         response.hasRenewalAgeMillis()
                                 ? OptionalLong.of(response.getRenewalAgeMillis())
                                 : OptionalLong.empty(),
-                        response.getPause())));
+                        response.getPause(),
+                        response.getUnlisted())));
     }
 
     /** Asks for reports, and passes each to the listener when it arrives. */

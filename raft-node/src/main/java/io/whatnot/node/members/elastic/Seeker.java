@@ -144,6 +144,9 @@ final class Seeker {
         self.inTouchWith(answer.report());
         found();
         onAnswer.accept(answer);
+        if (answer.isUnlisted() && !self.isLeaving()) {
+            var unused = others.list(); // which enters this instance. If it fails, the next sweep brings a reminder
+        }
         stepAfter(Math.max(AGAIN_MILLIS_MIN, Math.min(answer.againMillis(), PAUSE_MILLIS)));
         if (answer.verdict() != Verdict.VERDICT_DROP) {
             doubtedSince = null;

@@ -210,6 +210,7 @@ final class Steward {
                                 && (plan.isInFlux() || membership.voters().size() < Plan.VOTERS)));
         response.setVerdict(verdict).setCopies(plan.copies()).setAgainMillis((int)
                 (isConcerned ? QUICK_CHECK_IN_MILLIS : CHECK_IN_MILLIS));
+        response.setUnlisted(sweeper.reminds(report.endpoint()));
         if (self.fence().exists()) {
             response.setRenewalAgeMillis(self.fence().ageMillis())
                     .setPause(self.fence().whyClosed());

@@ -1,10 +1,15 @@
 package io.whatnot.node.members.elastic;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/** A leader's duty if the instances keep the list themselves: it removes those that have crashed. One object serves one term. */
+/**
+ * A leader's duty if the instances keep the list themselves: it removes those that are silent, and reminds those that are
+ * missing. One object serves one term.
+ */
 final class Sweeper {
     private static final long PAUSE_MILLIS = 10_000;
 
@@ -12,7 +17,10 @@ final class Sweeper {
     private final OtherInstances others;
     private final CheckIns checkIns;
     private final String own;
-    private Set<String> listedBefore = Set.of();
+
+    /** Those that stayed on the list at the last sweep, or were reminded since; null before the first sweep. */
+    private @Nullable Set<String> known;
+
     private long sweptAt;
     private boolean isBusy;
 
@@ -35,15 +43,25 @@ final class Sweeper {
         }
     }
 
-    /** An instance that was not listed at the last sweep may have had no time to check in. */
+    /** Whether an instance that checks in should enter itself. The answer is yes at most once for each sweep. */
+    boolean reminds(String endpoint) {
+        return known != null && known.add(endpoint);
+    }
+
+    /** An instance that was not known at the last sweep may have had no time to check in. */
     private CompletableFuture<?> sweep(Set<String> listed) {
+        Set<String> before = known == null ? Set.of() : known;
         List<String> silent = listed.stream()
-                .filter(endpoint -> listedBefore.contains(endpoint) && !endpoint.equals(own))
+                .filter(endpoint -> before.contains(endpoint) && !endpoint.equals(own))
                 .filter(endpoint -> checkIns.at(endpoint)
                         .filter(entry -> entry.wasHeardWithin(PAUSE_MILLIS))
                         .isEmpty())
                 .toList();
-        listedBefore = listed;
-        return silent.isEmpty() ? CompletableFuture.completedFuture(silent) : others.unlist(silent);
+        Set<String> staying = new HashSet<>(listed);
+        known = staying;
+        // A reminder must follow the removal, which may also have happened if it seems to fail.
+        return silent.isEmpty()
+                ? CompletableFuture.completedFuture(silent)
+                : others.unlist(silent).whenComplete((done, failure) -> silent.forEach(staying::remove));
     }
 }

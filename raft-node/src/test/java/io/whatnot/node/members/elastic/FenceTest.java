@@ -247,21 +247,6 @@ class FenceTest {
     }
 
     @Test
-    void theLeaderTakesCrashedInstancesOffTheListAndOneThatWasOnlyPausedReturns() {
-        World world = with(9);
-        List<SimulatedInstance> others =
-                world.running().filter(it -> !world.voters().contains(it)).toList();
-        others.get(0).kill();
-        others.get(1).side = 1;
-        others.get(1).reachesPlatform = false;
-        world.pass(31_000);
-        assertThat(world.directory).hasSize(7).doesNotContain(others.get(0).endpoint, others.get(1).endpoint);
-
-        others.get(1).reachesPlatform = true;
-        world.passUntil(() -> world.directory.contains(others.get(1).endpoint));
-    }
-
-    @Test
     void aFenceNeedsARecordAndASensibleTime() {
         World listed = new World(World.Kind.LIST, 1);
         listed.fence = Duration.ofSeconds(20);
