@@ -34,7 +34,7 @@ final class OptionsTest {
         assertThatThrownBy(() -> Options.parse(List.of("--only", "lock")))
                 .hasMessageContainingAll("\"lock\"", "locks-64");
         assertThatThrownBy(() -> Options.parse(List.of("--systems", "hazelcast", "--disk")))
-                .hasMessageEndingWith("whatnot,etcd,zookeeper,redis,redisson");
+                .hasMessageEndingWith("whatnot,release,etcd,zookeeper,redis,redisson");
         assertThatThrownBy(() -> Options.parse(List.of("--systems", "caffeine", "--only", "reads")))
                 .hasMessageStartingWith("None of these systems");
     }
