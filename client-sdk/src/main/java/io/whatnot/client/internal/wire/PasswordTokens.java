@@ -8,6 +8,8 @@ import io.whatnot.core.input.Secrets;
 import io.whatnot.core.model.PasswordHash;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.protocol.v1.WhatnotGrpc;
+import io.whatnot.core.wire.GrpcFailures;
+import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.core.wire.Tokens;
 import java.util.Map;
 import java.util.WeakHashMap;
@@ -28,13 +30,18 @@ public final class PasswordTokens implements Tokens {
     private final Credentials.Password password;
     private final LongSupplier nanoTime;
     private @Nullable CompletableFuture<Issued> latest;
-    /** Refusals that came so late that their calls may have been given up. The next call to that node gets the refusal. */
-    private final Map<Channel, Throwable> lateRefusals = new WeakHashMap<>();
+    /** The last refusal by each node since a login has succeeded. */
+    private final Map<Channel, Refusal> refusals = new WeakHashMap<>();
 
     private long loginStartNanos;
     private boolean wasRefusedWhenNew;
 
     private record Issued(String token, long atNanos, long usedUntilNanos) {}
+
+    /**
+     * @param isUntold whether it came so late that its calls may have been given up. Then the next call gets it
+     */
+    private record Refusal(Status status, boolean isUntold) {}
 
     /**
      * @param nanoTime a clock that never goes back
@@ -49,9 +56,10 @@ public final class PasswordTokens implements Tokens {
         CompletableFuture<Issued> wanted;
         boolean isNew = false;
         synchronized (this) {
-            Throwable refusal = lateRefusals.remove(channel);
-            if (refusal != null) {
-                return CompletableFuture.failedFuture(refusal);
+            Refusal refusal = refusals.get(channel);
+            if (refusal != null && refusal.isUntold) {
+                refusals.put(channel, new Refusal(refusal.status, false));
+                return CompletableFuture.failedFuture(refusal.status.asRuntimeException());
             }
             wanted = latest;
             if (wanted == null || isOver(wanted)) {
@@ -78,7 +86,7 @@ public final class PasswordTokens implements Tokens {
     private void issued(CompletableFuture<Issued> login, Issued token) {
         CompletableFuture<Issued> later;
         synchronized (this) {
-            lateRefusals.clear();
+            refusals.clear();
             later = latest;
             latest = CompletableFuture.completedFuture(token);
         }
@@ -88,11 +96,23 @@ public final class PasswordTokens implements Tokens {
         }
     }
 
-    private synchronized void failed(Channel channel, long startNanos, Throwable error) {
-        if (Status.fromThrowable(error).getCode() == Status.Code.UNAUTHENTICATED
-                && nanoTime.getAsLong() - startNanos >= LOGIN_SHARED_NANOS) {
-            lateRefusals.put(channel, error);
+    /**
+     * Returns what the calls learn of a failed login. After a few refusals, a node answers most logins with UNAVAILABLE,
+     * and a watch that keeps trying could get all the other answers. So a refusal stands until the node checks again.
+     */
+    private synchronized Throwable failed(Channel channel, long startNanos, Throwable error) {
+        Status status = Status.fromThrowable(error);
+        Refusal last = refusals.get(channel);
+        if (status.getCode() == Status.Code.UNAUTHENTICATED) {
+            refusals.put(channel, new Refusal(status, nanoTime.getAsLong() - startNanos >= LOGIN_SHARED_NANOS));
+        } else if (status.getCode() == Status.Code.UNAVAILABLE && last != null) {
+            StreamFailure now = GrpcFailures.of(error);
+            if (now.reason() != StreamFailure.Reason.BROKE) {
+                String both = last.status.getDescription() + "; since then: " + now.message();
+                return last.status.withDescription(both).asRuntimeException();
+            }
         }
+        return error;
     }
 
     private void login(Channel channel, String text, CompletableFuture<Issued> wanted) {
@@ -123,8 +143,7 @@ public final class PasswordTokens implements Tokens {
                                 && !unmarked.isEmpty()) {
                             login(channel, unmarked, wanted);
                         } else {
-                            failed(channel, startNanos, error);
-                            wanted.completeExceptionally(error);
+                            wanted.completeExceptionally(failed(channel, startNanos, error));
                         }
                     }
 

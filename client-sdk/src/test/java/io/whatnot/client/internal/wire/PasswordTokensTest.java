@@ -2,6 +2,7 @@ package io.whatnot.client.internal.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -22,8 +23,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Logins that get no answer, or a late one. */
+/** Logins that get no answer, a late one, or a refusal. */
 class PasswordTokensTest {
+    private static final Status WRONG = Status.UNAUTHENTICATED.withDescription("wrong password");
+    private static final Status PAUSE = Status.UNAVAILABLE.withDescription("try again in 8 s");
+
     private long nanos;
     private final PasswordTokens tokens = new PasswordTokens(new Credentials.Password("ann", "secret"), () -> nanos);
     private final Node node = new Node();
@@ -59,11 +63,43 @@ class PasswordTokensTest {
     void aSlowRefusalReachesTheNextCallToThatNode() {
         tokens.next(node);
         nanos += TimeUnit.MILLISECONDS.toNanos(1_500);
-        node.logins.get(0).onClose(Status.UNAUTHENTICATED.withDescription("wrong password"), new Metadata());
+        node.logins.get(0).onClose(WRONG, new Metadata());
 
         assertThat(tokens.next(new Node())).isNotDone();
         assertThatThrownBy(() -> tokens.next(node).getNow("")).hasMessageContaining("wrong password");
         assertThat(tokens.next(node)).isNotDone();
+    }
+
+    @Test
+    void theNodesPauseDoesNotHideThatItHasRefusedThePassword() {
+        failedLogin(node, WRONG);
+
+        for (int i = 0; i < 2; i++) {
+            Status told = failedLogin(node, PAUSE);
+            assertThat(told.getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
+            assertThat(told.getDescription()).isEqualTo("wrong password; since then: try again in 8 s");
+        }
+        assertThat(failedLogin(new Node(), PAUSE)).isEqualTo(PAUSE);
+        Status broken = Status.UNAVAILABLE.withDescription("io exception");
+        assertThat(failedLogin(node, broken)).isEqualTo(broken);
+    }
+
+    @Test
+    void aLoginThatSucceedsOverrulesEarlierRefusals() {
+        failedLogin(node, WRONG);
+        CompletableFuture<String> token = tokens.next(node);
+        node.answer(1, "token");
+        assertThat(token).isCompletedWithValue("token");
+
+        nanos += TimeUnit.MINUTES.toNanos(1);
+        assertThat(failedLogin(node, PAUSE)).isEqualTo(PAUSE);
+    }
+
+    /** Lets the node answer a new login, and returns what the call learns. */
+    private Status failedLogin(Node at, Status answer) {
+        CompletableFuture<String> token = tokens.next(at);
+        at.logins.get(at.logins.size() - 1).onClose(answer, new Metadata());
+        return Status.fromThrowable(catchThrowable(() -> token.getNow("")));
     }
 
     @Test

@@ -18,8 +18,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the number and duration of concurrent logins, the only calls that need no authentication. Otherwise slow
- * senders could fill the node's memory.
+ * Limits the number of concurrent logins, the only calls that need no authentication, and the time for sending each.
+ * Otherwise slow senders could fill the node's memory. The wait for the password's check does not count: a busy node
+ * would otherwise spend its time on answers that nobody gets.
  */
 final class LoginCalls implements ServerInterceptor {
     private static final int OPEN_MAX = 200;
@@ -56,12 +57,18 @@ final class LoginCalls implements ServerInterceptor {
             bounded.end = loop.schedule(
                     () -> bounded.close(
                             Status.DEADLINE_EXCEEDED.withDescription(
-                                    "the login took longer than " + SECONDS_MAX + " s"),
+                                    "sending the login took longer than " + SECONDS_MAX + " s"),
                             new Metadata()),
                     SECONDS_MAX,
                     TimeUnit.SECONDS);
         }
         return new SimpleForwardingServerCallListener<>(next.startCall(bounded, headers)) {
+            @Override
+            public void onHalfClose() {
+                bounded.liftTimeLimit();
+                super.onHalfClose();
+            }
+
             @Override
             public void onComplete() {
                 over();
@@ -76,9 +83,7 @@ final class LoginCalls implements ServerInterceptor {
 
             private void over() {
                 leave(address);
-                if (bounded.end != null) {
-                    bounded.end.cancel(false);
-                }
+                bounded.liftTimeLimit();
             }
         };
     }
@@ -95,6 +100,12 @@ final class LoginCalls implements ServerInterceptor {
 
         BoundedCall(ServerCall<Q, P> call) {
             super(call);
+        }
+
+        void liftTimeLimit() {
+            if (end != null) {
+                end.cancel(false);
+            }
         }
 
         @Override
