@@ -75,7 +75,7 @@ public final class Replica implements AutoCloseable {
     private volatile @Nullable LogStateMachine machine;
     private volatile @Nullable Node node;
     private volatile boolean stopping;
-    private boolean hangs;
+    private volatile boolean hangs;
 
     /**
      * Registers with the port. JRaft does not run yet.
@@ -196,6 +196,8 @@ public final class Replica implements AutoCloseable {
         // A leader serves nobody until it has applied all entries, so let another node win. If none can, little time is
         // lost: without a leader nothing more is committed, so this node finishes and then asks for votes.
         nodeOptions.setReadyToLead(() -> !fsm.isApplying());
+        // Heartbeats need none of the node's locks. Those of a leader that hangs would prevent an election for ever.
+        nodeOptions.setSilent(() -> hangs || rules.hangs());
         nodeOptions.setInitialConf(initial);
         Node started = JRaftNodes.start(group, PeerIds.of(rules.self()), nodeOptions, store.volatileFolder(), queues);
         if (started == null) {

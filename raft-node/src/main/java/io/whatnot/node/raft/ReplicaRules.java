@@ -59,6 +59,11 @@ public interface ReplicaRules extends Voter, VoteInterceptor {
         return "";
     }
 
+    /** Whether this member is known to hang. JRaft then sends no requests. */
+    default boolean hangs() {
+        return false;
+    }
+
     /** Whether a read index holds that JRaft has just confirmed on this leader. */
     default boolean trustsReadIndex(Node leader) {
         return true;

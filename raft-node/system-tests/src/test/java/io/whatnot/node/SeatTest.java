@@ -25,6 +25,7 @@ import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.node.config.InstanceSettings;
 import io.whatnot.node.config.NodeConfig;
+import io.whatnot.node.faults.RaftLock;
 import io.whatnot.node.members.elastic.seat.Generation;
 import io.whatnot.node.members.elastic.seat.Host;
 import io.whatnot.node.members.elastic.seat.MemberId;
@@ -49,6 +50,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -103,6 +105,11 @@ final class SeatTest {
         @Override
         public String whyFenced() {
             return whyFenced;
+        }
+
+        @Override
+        public boolean hangs() {
+            return false;
         }
 
         @Override
@@ -311,6 +318,24 @@ final class SeatTest {
         stop.run();
 
         soon().until(() -> two.seat.status().serves() || three.seat.status().serves());
+    }
+
+    @Test
+    @Tag("slow")
+    void aLeaderThatCannotBeStoppedPreventsNoElection() throws Exception {
+        Place one = new Place().lead(FIRST);
+        Place two = one.add(Change.ADD_VOTER, new Place(), FIRST);
+        Place three = one.add(Change.ADD_VOTER, new Place(), FIRST);
+        one.seat.distrustThreads();
+        Lock held = RaftLock.take(one.endpoint);
+        try {
+            assertThatThrownBy(one.seat::seal).hasMessageContaining("has damaged its replica");
+
+            soon().until(() -> two.seat.status().serves() || three.seat.status().serves());
+        } finally {
+            held.unlock();
+            failures.clear();
+        }
     }
 
     @Test

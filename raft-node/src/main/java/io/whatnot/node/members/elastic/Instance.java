@@ -35,6 +35,7 @@ public final class Instance implements AutoCloseable {
     private final Loop loop;
     private final Participant participant;
     private final SystemScheduler scheduler = new SystemScheduler("whatnot-instance");
+    private final SystemScheduler lookout = new SystemScheduler("whatnot-lookout");
     private final ThreadPoolExecutor platformCalls = new ThreadPoolExecutor(
             PLATFORM_THREADS,
             PLATFORM_THREADS,
@@ -63,6 +64,7 @@ public final class Instance implements AutoCloseable {
                     new Participant(loop, cluster, endpoint, platform, host, levelMax, leaveMillis, new SecureRandom());
         } catch (RuntimeException e) {
             scheduler.close();
+            lookout.close();
             throw e;
         }
     }
@@ -73,7 +75,7 @@ public final class Instance implements AutoCloseable {
      * @throws IOException if the port can't be used; the caller must then close the instance
      */
     public void start() throws IOException {
-        participant.start();
+        participant.start(lookout);
     }
 
     /** See {@link ElasticNode#condition}. */
@@ -106,6 +108,7 @@ public final class Instance implements AutoCloseable {
         isClosed = true;
         await(participant::close, participant.leaveMillis() + Departure.RECORD_MILLIS + STOP_MILLIS);
         scheduler.close();
+        lookout.close();
         platformCalls.shutdownNow();
         host.close();
     }

@@ -4,6 +4,7 @@ import io.whatnot.core.engine.base.ReplicatedLog.SessionKey;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.platform.Platform;
+import io.whatnot.core.time.Scheduler;
 import io.whatnot.node.members.elastic.seat.Generation;
 import io.whatnot.node.members.elastic.seat.Host;
 import io.whatnot.node.members.elastic.seat.InstanceCalls;
@@ -46,6 +47,7 @@ final class Participant {
     private final Trouble graceUnknown;
     private final Seeker seeker;
     private final Deaths deaths;
+    private final Lookout lookout;
     private final Vitals vitals;
     private final boolean hasOwnLeaveTime;
     private volatile long leaveMillis;
@@ -85,7 +87,8 @@ final class Participant {
         this.hasOwnLeaveTime = leaveMillis != 0;
         this.leaveMillis = hasOwnLeaveTime ? leaveMillis : LeaveTime.USUAL_MILLIS;
         this.deaths = new Deaths(loop, self, others);
-        this.vitals = new Vitals(loop, self, host, waiting, this::inOffice, this::changed);
+        this.lookout = new Lookout(host);
+        this.vitals = new Vitals(loop, self, host, lookout, waiting, this::inOffice, this::changed);
         this.seeker = new Seeker(
                 loop,
                 self,
@@ -99,12 +102,17 @@ final class Participant {
                 vitals::publish);
     }
 
-    /** Called once, before anything runs on the loop. */
-    void start() throws IOException {
+    /**
+     * Called once, before anything runs on the loop.
+     *
+     * @param aside runs the {@link Lookout} on another thread than the loop's, until the caller closes it
+     */
+    void start(Scheduler aside) throws IOException {
         self.open();
         calls.answerWith(request -> CompletableFuture.supplyAsync(() -> answer(request), loop));
         loop.execute(() -> identify(loop.now()));
         loop.execute(vitals::watch);
+        aside.repeat(Watchdog.LOOK_MILLIS, lookout::look);
         loop.execute(seeker::wake);
     }
 
@@ -298,6 +306,11 @@ final class Participant {
         @Override
         public String whyFenced() {
             return self.fence().whyClosed();
+        }
+
+        @Override
+        public boolean hangs() {
+            return lookout.isLoopHung();
         }
 
         @Override

@@ -17,8 +17,6 @@ final class Vitals {
     /** A new instance that has a leader has the data by then, unless something is wrong. */
     private static final long QUIET_MILLIS = 30_000;
 
-    private static final long HUNG_MILLIS = 60_000;
-
     private final Loop loop;
     private final ThisInstance self;
     private final Host host;
@@ -26,6 +24,7 @@ final class Vitals {
     private final Supplier<Optional<Steward>> steward;
     private final Runnable changed;
     private final Readiness readiness;
+    private final Lookout lookout;
     private final Watchdog watchdog;
     private final Trouble unready;
     private final Trouble damaged;
@@ -35,7 +34,7 @@ final class Vitals {
     private int leadersCopies;
     private String leadersPause = "";
     private Scheduler.Timer looks = () -> {};
-    private volatile long lookedAt;
+    private int handledExhaustions;
     private volatile boolean isStopped;
 
     /** @param changed runs when the replica was stopped, and after a full heap */
@@ -43,6 +42,7 @@ final class Vitals {
             Loop loop,
             ThisInstance self,
             Host host,
+            Lookout lookout,
             Trouble waiting,
             Supplier<Optional<Steward>> steward,
             Runnable changed) {
@@ -53,7 +53,8 @@ final class Vitals {
         this.steward = steward;
         this.changed = changed;
         this.readiness = new Readiness(loop, self);
-        this.watchdog = new Watchdog(self);
+        this.lookout = lookout;
+        this.watchdog = new Watchdog(self, lookout);
         this.unready = new Trouble(loop, problem -> LOG.warn("This instance is not ready: {}.", problem));
         this.damaged = new Trouble(loop, problem -> LOG.error("This instance can't heal itself: {}.", problem));
     }
@@ -66,9 +67,10 @@ final class Vitals {
     /** For any thread, so it also tells of a loop that hangs. */
     Condition condition() {
         Condition last = condition;
-        return watchdog.isSuspicious() && !isStopped && loop.now() - lookedAt >= HUNG_MILLIS
-                ? new Condition(last.unready(), last.failure(), Watchdog.DAMAGE, last.copies(), last.pause())
-                : last;
+        String damage = lookout.damage();
+        return isStopped || damage.isEmpty()
+                ? last
+                : new Condition(last.unready(), last.failure(), damage, last.copies(), last.pause());
     }
 
     /** Looks now, and from then on each second. */
@@ -78,7 +80,6 @@ final class Vitals {
     }
 
     private void look() {
-        lookedAt = loop.now();
         String shortage = self.room().shortage();
         self.has(host.room());
         if (shortage.isEmpty() && !self.room().shortage().isEmpty()) {
@@ -86,10 +87,13 @@ final class Vitals {
                     "This instance gives up the lead and its copy if another can take them: {}.",
                     self.room().shortage());
         }
-        if (watchdog.look(readiness.holdsNow() && !isClientCutOff.getAsBoolean())) {
+        int exhaustions = lookout.exhaustions();
+        if (watchdog.look(exhaustions > handledExhaustions, readiness.holdsNow() && !isClientCutOff.getAsBoolean())) {
             changed.run();
         }
+        handledExhaustions = exhaustions; // only now, because the heap may still be too full for the lines above
         publish();
+        lookout.loopWorks();
         if (!condition.damage().isEmpty()) {
             damaged.is(condition.damage());
         }

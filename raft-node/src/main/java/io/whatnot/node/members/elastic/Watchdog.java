@@ -21,25 +21,22 @@ final class Watchdog {
     private static final long STUCK_LOOKS = CheckIns.STUCK_MILLIS / LOOK_MILLIS;
     private static final int STUCK_LOOKS_AFTER_ERROR = 5;
 
-    /** For so long after the heap was full, that explains a fault. */
-    private static final int SUSPICIOUS_LOOKS = 60;
-
     /** Longer than a recovery, and than a node that has failed needs to rest and to copy the data again. */
     private static final int BROKEN_LOOKS = 90;
 
-    static final String DAMAGE = "its heap was full, and since then it has not worked for " + BROKEN_LOOKS
+    private static final String DAMAGE = "its heap was full, and since then it has not worked for " + BROKEN_LOOKS
             + " s. Restart it, with more heap and with -XX:+ExitOnOutOfMemoryError";
 
     private final ThisInstance self;
-    private int exhaustions;
-    private volatile int suspiciousLooks;
+    private final Lookout lookout;
     private long applied;
     private long leadersApplied;
     private int stuckLooks;
     private int brokenLooks;
 
-    Watchdog(ThisInstance self) {
+    Watchdog(ThisInstance self, Lookout lookout) {
         this.self = self;
+        this.lookout = lookout;
     }
 
     void heard(Report leader) {
@@ -49,24 +46,17 @@ final class Watchdog {
     /**
      * Returns whether the instance needs a new step: the replica was sealed, or a full heap may have lost the next one.
      *
+     * @param wasFull whether the heap was full since the last look that has ended
      * @param works whether the instance has the role that it should have, and its client gets a session
      */
-    boolean look(boolean works) {
-        boolean wasFull = self.room().exhaustions() > exhaustions;
-        exhaustions = self.room().exhaustions();
-        if (wasFull && !isSuspicious()) {
-            LOG.warn("the heap of this process was full. An OutOfMemoryError can break any library, so give it more"
-                    + " heap, and start Java with -XX:+ExitOnOutOfMemoryError");
-        }
-        suspiciousLooks = wasFull ? SUSPICIOUS_LOOKS : Math.max(0, suspiciousLooks - 1);
-
+    boolean look(boolean wasFull, boolean works) {
         Seat.Status status = self.status();
         boolean hasLeader = status.serves() || self.contact() != null;
-        brokenLooks = !works && (isSuspicious() || brokenLooks > 0) ? brokenLooks + 1 : 0;
+        brokenLooks = !works && (lookout.isSuspicious() || brokenLooks > 0) ? brokenLooks + 1 : 0;
         stuckLooks = hasLeader && isBehind(status) && status.appliedIndex() == applied ? stuckLooks + 1 : 0;
         applied = status.appliedIndex();
 
-        boolean isStuck = stuckLooks >= (isSuspicious() ? STUCK_LOOKS_AFTER_ERROR : STUCK_LOOKS);
+        boolean isStuck = stuckLooks >= (lookout.isSuspicious() ? STUCK_LOOKS_AFTER_ERROR : STUCK_LOOKS);
         boolean canBeSpared = status.membership().voters().size() >= Plan.SAFE_VOTERS;
         if (self.replica() != Report.Replica.RUNNING || !(isStuck || (wasFull && canBeSpared))) {
             return wasFull;
@@ -97,11 +87,6 @@ final class Watchdog {
         }
         // While the first snapshot arrives, nothing is applied.
         return status.appliedIndex() > 0 && leadersApplied > status.appliedIndex() && status.leader() != null;
-    }
-
-    /** Whether the heap was full a short time before the last look. For any thread. */
-    boolean isSuspicious() {
-        return suspiciousLooks > 0;
     }
 
     /** Why only a restart helps; empty if none is needed. */

@@ -15,7 +15,8 @@
  * <p>A check-in also names the instance's session, its time for leaving, and whether its host is short of room.
  * {@code Deaths} asks the platform about an instance whose check-in is overdue, and closes its session with an ordinary
  * {@code Close}. {@code Vitals} publishes what the application asks for: {@code Readiness}, the number of copies, and
- * what the {@code Watchdog} has found.
+ * what the {@code Watchdog} has found. Only the {@code Lookout} has its own thread, so that it can notice a loop that
+ * hangs.
  *
  * <p>An instance without a leader asks the members, and then those that the platform names ({@code Search}). If nobody
  * has a leader, {@code Takeover} checks the {@code Grounds} for a new <i>generation</i>, and a {@code Succession}

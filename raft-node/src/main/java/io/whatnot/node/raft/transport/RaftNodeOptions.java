@@ -19,6 +19,7 @@ public final class RaftNodeOptions extends NodeOptions {
     private @Nullable LogLoop loop;
     private LongSupplier clusterId = () -> 0;
     private BooleanSupplier readyToLead = () -> true;
+    private BooleanSupplier silent = () -> false;
     private ChannelCredentials credentials = InsecureChannelCredentials.create();
 
     /**
@@ -74,6 +75,15 @@ public final class RaftNodeOptions extends NodeOptions {
 
     public boolean isReadyToLead() {
         return readyToLead.getAsBoolean();
+    }
+
+    /** While this is true, all requests to other nodes fail without being sent. */
+    public void setSilent(BooleanSupplier silent) {
+        this.silent = silent;
+    }
+
+    boolean isSilent() {
+        return silent.getAsBoolean();
     }
 
     /** Sets the credentials for connecting to other nodes. The default is plain text without credentials. */

@@ -126,6 +126,9 @@ public final class RaftRpcClient implements RpcClient {
         if (stopped) {
             throw new RemotingException("this node is stopping");
         }
+        if (mine.isSilent()) {
+            throw new RemotingException("this node hangs, and leaves the lead to another");
+        }
         if (message instanceof RequestVoteRequest vote && vote.getPreVote() && !mine.isReadyToLead()) {
             throw new RemotingException("this node asks for votes when it has applied its log");
         }

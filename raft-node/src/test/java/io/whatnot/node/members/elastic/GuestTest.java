@@ -12,8 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an instance tells its application, and what it does on the application's bad days. */
 class GuestTest {
-    static final Room STRAINED = new Room(Long.MAX_VALUE, 10 << 20, Long.MAX_VALUE, "its heap is 95 % full", 0);
-    private static final Room EXHAUSTED = new Room(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, "", 1);
+    static final Room STRAINED = new Room(Long.MAX_VALUE, 10 << 20, Long.MAX_VALUE, "its heap is 95 % full");
 
     private static SimulatedInstance voter(World world, boolean leads) {
         return world.voters().stream()
@@ -50,9 +49,9 @@ class GuestTest {
         SimulatedInstance fit = world.start();
         SimulatedInstance old = world.start("the shop", 11);
         SimulatedInstance small = world.start();
-        small.room = new Room(1 << 10, Long.MAX_VALUE, Long.MAX_VALUE, "", 0);
+        small.room = new Room(1 << 10, Long.MAX_VALUE, Long.MAX_VALUE, "");
         SimulatedInstance full = world.start();
-        full.room = new Room(Long.MAX_VALUE, Long.MAX_VALUE, 0, "", 0);
+        full.room = new Room(Long.MAX_VALUE, Long.MAX_VALUE, 0, "");
         world.pass(5_000);
 
         assertThat(fit.isReady()).isTrue();
@@ -154,7 +153,7 @@ class GuestTest {
         SimulatedInstance hit = voter(world, leads);
         MemberId before = hit.seat.id;
         hit.seat.appliesNothing = true;
-        hit.room = EXHAUSTED;
+        hit.exhaustions++;
 
         assertThat(world.passUntil(() -> !hit.seat.id.equals(before))).isLessThan(10_000);
         world.settle();
@@ -170,7 +169,7 @@ class GuestTest {
         var generation = world.generation();
         world.running().forEach(it -> {
             it.seat.appliesNothing = true;
-            it.room = EXHAUSTED;
+            it.exhaustions++;
         });
         world.passUntil(() -> !world.generation().equals(generation));
         world.settle();
@@ -200,11 +199,59 @@ class GuestTest {
         World world = World.with(World.Kind.RECORD, 3);
         world.running().forEach(it -> it.isCutOff = true);
         SimulatedInstance hit = voter(world, false);
-        hit.room = EXHAUSTED;
+        hit.exhaustions++;
         world.pass(100_000);
 
         assertThat(world.running().filter(it -> !it.condition().damage().isEmpty()))
                 .containsExactly(hit);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLoopThatHangsAfterAFullHeapSilencesItsSeatAndAsksForARestartUntilItGoesOn(boolean hasNoticed) {
+        World world = World.with(World.Kind.RECORD, 1);
+        SimulatedInstance hit = voter(world, true);
+        hit.exhaustions++;
+        world.pass(hasNoticed ? 30_000 : 0);
+        hit.pause(200_000);
+
+        assertThat(world.passUntil(hit.seat.owner::hangs)).isBetween(9_000L, 12_000L);
+        assertThat(hit.condition().damage()).isEmpty();
+        world.pass(51_000);
+        assertThat(hit.condition().damage()).contains("has hung for 60 s. Restart it");
+        world.pass(120_000);
+        assertThat(hit.condition().damage()).isNotEmpty();
+
+        world.pass(30_000);
+        assertThat(hit.seat.owner.hangs()).isFalse();
+        assertThat(hit.condition().damage()).isEmpty();
+        assertThat(world.losses).isZero();
+    }
+
+    @Test
+    void aFullHeapLongAgoExplainsNoPause() {
+        World world = World.with(World.Kind.RECORD, 1);
+        SimulatedInstance hit = voter(world, true);
+        hit.exhaustions++;
+        world.pass(70_000);
+        hit.pause(200_000);
+        world.pass(100_000);
+
+        assertThat(hit.seat.owner.hangs()).isFalse();
+        assertThat(hit.condition().damage()).isEmpty();
+    }
+
+    @Test
+    void aVoterThatLacksTheMemoryToStopItsReplicaStopsItLater() {
+        World world = World.with(World.Kind.RECORD, 3);
+        SimulatedInstance hit = voter(world, false);
+        MemberId before = hit.seat.id;
+        hit.seat.lacksMemoryToSeal = true;
+        hit.exhaustions++;
+        assertThatThrownBy(() -> world.pass(3_000)).hasMessage("of a test");
+
+        world.pass(10_000);
+        assertThat(hit.seat.id).isNotEqualTo(before);
     }
 
     // ---- starts and advice

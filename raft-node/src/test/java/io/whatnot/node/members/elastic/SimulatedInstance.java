@@ -46,6 +46,7 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
     boolean isCutOff;
     boolean reachesPlatform = true;
     Room room = Room.AMPLE;
+    int exhaustions;
     SessionKey session;
 
     /** How many entries it can take in a round. */
@@ -68,7 +69,7 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
 
     void start() {
         try {
-            participant.start();
+            participant.start(world.clock);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -112,6 +113,7 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
         hasEnded = true;
     }
 
+    /** Stops the loop. The lookout goes on, which matters only after a full heap. */
     void pause(long millis) {
         isPaused = true;
         world.clock.schedule(millis, () -> {
@@ -173,6 +175,11 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
     @Override
     public Room room() {
         return room;
+    }
+
+    @Override
+    public int exhaustions() {
+        return exhaustions;
     }
 
     @Override

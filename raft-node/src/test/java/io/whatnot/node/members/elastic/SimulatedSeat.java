@@ -54,6 +54,7 @@ final class SimulatedSeat implements Seat {
     boolean appliesNothing;
 
     boolean lacksMemoryToClose;
+    boolean lacksMemoryToSeal;
 
     private boolean isPaused;
     private long applied;
@@ -101,6 +102,10 @@ final class SimulatedSeat implements Seat {
 
     @Override
     public void seal() {
+        if (lacksMemoryToSeal) {
+            lacksMemoryToSeal = false;
+            throw new OutOfMemoryError("of a test");
+        }
         isRunning = false;
         leaderIs(null);
     }

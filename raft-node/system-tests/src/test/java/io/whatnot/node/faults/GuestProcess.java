@@ -39,12 +39,14 @@ final class GuestProcess {
         Runtime.getRuntime().halt(0);
     }
 
-    private static String answer(String[] words, NamespaceManager whatnot, Namespace shop) throws InterruptedException {
+    private static String answer(String[] words, NamespaceManager whatnot, Namespace shop) throws Exception {
         switch (words[0]) {
             case "lock" ->
                 shop.lease(words[1]).waitTimeout(Duration.ofSeconds(60)).acquire();
             case "overflow" -> overflow();
             case "choke" -> choke();
+            case "jam" -> RaftLock.take(words[1]);
+            case "brim" -> brim();
             case "ready" -> {
                 return whatnot.readiness().problem().orElse("ok");
             }
@@ -77,6 +79,12 @@ final class GuestProcess {
         while (System.nanoTime() - begun < CHOKE_NANOS) {
             fill(0);
         }
+        rows = null;
+    }
+
+    /** Fills the heap for a moment. Small objects still fit, so other threads go on. */
+    private static void brim() {
+        fill(8 << 20);
         rows = null;
     }
 

@@ -136,6 +136,16 @@ final class GuestProcessesTest {
     }
 
     @Test
+    void aLeaderThatHangsAfterAFullHeapSaysSoAndLetsTheOthersGoOn() throws IOException {
+        Application hit = startThree();
+        assertThat(hit.ask("jam " + hit.endpoint)).isEqualTo("ok");
+        hit.ask("brim");
+
+        all.get(1).awaitAnswer("lock /of-another", "ok");
+        hit.awaitOutput("-XX:+ExitOnOutOfMemoryError");
+    }
+
+    @Test
     void anInstanceNoticesAFullHeapThatLeftItNoMemoryToLook() throws IOException {
         Application alone = new Application();
         alone.awaitAnswer("ready", "ok");

@@ -80,6 +80,11 @@ public final class ElasticHost implements Host {
     }
 
     @Override
+    public int exhaustions() {
+        return room.exhaustions();
+    }
+
+    @Override
     public Seat open(MemberId id, Seat.Owner owner) throws IOException {
         return new RaftSeat(id, owner, options, port, folder, nodes);
     }

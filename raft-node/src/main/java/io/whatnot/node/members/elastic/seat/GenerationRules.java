@@ -104,6 +104,11 @@ final class GenerationRules implements ReplicaRules {
         return owner.whyFenced();
     }
 
+    @Override
+    public boolean hangs() {
+        return owner.hangs();
+    }
+
     /**
      * In a joint configuration, JRaft asks only the new voters. The old ones may meanwhile have begun the next generation
      * without this leader. The store can lag behind JRaft, so this compares the two.

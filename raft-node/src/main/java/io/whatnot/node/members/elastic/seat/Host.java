@@ -12,6 +12,12 @@ public interface Host extends AutoCloseable {
     /** Measures the host. Call it about once a second. */
     Room room();
 
+    /**
+     * How often the heap was so full that the JVM may have thrown an {@link OutOfMemoryError}. Call it about once a second,
+     * from one thread, which need not be that of the other methods.
+     */
+    int exhaustions();
+
     @Override
     void close();
 }

@@ -5,10 +5,9 @@ package io.whatnot.node.members.elastic.seat;
  *
  * @param stateBytesMax the largest state that the heap's size allows
  * @param shortage what the host has lacked for some time, such as "its heap is 93 % full"; empty if nothing
- * @param exhaustions how often the heap was so full that the JVM may have thrown an {@link OutOfMemoryError}
  */
-public record Room(long stateBytesMax, long freeHeapBytes, long freeDiskBytes, String shortage, int exhaustions) {
-    public static final Room AMPLE = new Room(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, "", 0);
+public record Room(long stateBytesMax, long freeHeapBytes, long freeDiskBytes, String shortage) {
+    public static final Room AMPLE = new Room(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, "");
 
     /**
      * Why a state of this size does not fit, and the way out; empty if it fits.

@@ -40,10 +40,6 @@ final class RoomGauge {
     }
 
     Room measure() {
-        if (canary.get() == null) {
-            exhaustions += wasEverFull() ? 1 : 0;
-            canary = new SoftReference<>(new Object());
-        }
         return of(HeapGauge.usedPercent(), freeDiskBytes());
     }
 
@@ -57,6 +53,15 @@ final class RoomGauge {
             return 0;
         }
         return nearest.getTotalSpace() == 0 ? Long.MAX_VALUE : nearest.getUsableSpace(); // 0 if it does not say
+    }
+
+    /** See {@link Host#exhaustions}. */
+    int exhaustions() {
+        if (canary.get() == null) {
+            exhaustions += wasEverFull() ? 1 : 0;
+            canary = new SoftReference<>(new Object());
+        }
+        return exhaustions;
     }
 
     /** Two collections in a row after a long calm can clear the canary too. */
@@ -80,11 +85,6 @@ final class RoomGauge {
         }
         shortReadings = shortage.isEmpty() ? 0 : Math.min(SHORT_READINGS, shortReadings + 1);
         long freeHeapBytes = Runtime.getRuntime().maxMemory() / 100 * Math.max(1, 100 - heapPercent);
-        return new Room(
-                stateBytesMax,
-                freeHeapBytes,
-                freeDiskBytes,
-                shortReadings < SHORT_READINGS ? "" : shortage,
-                exhaustions);
+        return new Room(stateBytesMax, freeHeapBytes, freeDiskBytes, shortReadings < SHORT_READINGS ? "" : shortage);
     }
 }

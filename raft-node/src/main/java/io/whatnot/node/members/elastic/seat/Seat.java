@@ -104,6 +104,9 @@ public interface Seat extends AutoCloseable {
         /** See {@link io.whatnot.core.engine.base.ReplicatedLog#whyFenced}. */
         String whyFenced();
 
+        /** Whether the owner hangs, and so can neither serve nor stop this seat. The seat then sends no heartbeats. */
+        boolean hangs();
+
         /** See {@link io.whatnot.core.embedded.ElasticNode.Condition#pause}. */
         String pause();
 
