@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -82,6 +83,7 @@ public final class Passwords {
     private final Executor executor;
     private final LongSupplier nanoTime;
     private final InstantSource clock;
+    private final BiPredicate<PasswordHash, char[]> matches;
     private final byte[] processKey = new byte[32];
     private int waiting;
     /** The users whose logins wait to be checked, for each address. */
@@ -101,6 +103,17 @@ public final class Passwords {
      * @param clock the wall clock, for the expiry time of tokens
      */
     public Passwords(Supplier<Access> access, Executor executor, LongSupplier nanoTime, InstantSource clock) {
+        this(access, executor, nanoTime, clock, PasswordHash::matches);
+    }
+
+    /** @param matches the slow comparison of a hash with a password */
+    Passwords(
+            Supplier<Access> access,
+            Executor executor,
+            LongSupplier nanoTime,
+            InstantSource clock,
+            BiPredicate<PasswordHash, char[]> matches) {
+        this.matches = matches;
         this.clock = clock;
         this.access = access;
         this.executor = executor;
@@ -151,10 +164,12 @@ public final class Passwords {
         Access now = access.get();
         Account account = now.isOn() ? now.account(user) : null;
         PasswordHash hash = account == null ? null : account.user().password();
+        return account != null && isKnown(user, hash, password) ? token(now, account) : null;
+    }
+
+    private synchronized boolean isKnown(String user, @Nullable PasswordHash hash, String password) {
         byte[] before = known.get(user);
-        return account != null && hash != null && before != null && MessageDigest.isEqual(before, keyed(hash, password))
-                ? token(now, account)
-                : null;
+        return hash != null && before != null && MessageDigest.isEqual(before, keyed(hash, password));
     }
 
     private Outcome token(Access now, Account account) {
@@ -220,7 +235,8 @@ public final class Passwords {
         }
         Account account = now.account(attempt.user);
         PasswordHash hash = account == null ? null : account.user().password();
-        boolean right = isRight(attempt.user, hash, password);
+        // A login further ahead in the queue may have had the same password.
+        boolean right = isKnown(attempt.user, hash, password) || isRight(attempt.user, hash, password);
         if (account == null || !right) {
             return failed(attempt);
         }
@@ -233,7 +249,7 @@ public final class Passwords {
     private boolean isRight(String user, @Nullable PasswordHash hash, String password) {
         PasswordHash checked = hash == null ? DUMMY : hash;
         boolean right =
-                Secrets.spellings(password).stream().anyMatch(spelling -> checked.matches(spelling.toCharArray()))
+                Secrets.spellings(password).stream().anyMatch(spelling -> matches.test(checked, spelling.toCharArray()))
                         && hash != null;
         if (hash != null && right) {
             byte[] keyed = keyed(hash, password);

@@ -24,7 +24,12 @@ final class PasswordsTest {
     private final Access access = new Access(new Edit());
     private final List<Runnable> checks = new ArrayList<>();
     private long nanos;
-    private final Passwords passwords = new Passwords(() -> access, checks::add, () -> nanos, InstantSource.system());
+    private int hashed;
+    private final Passwords passwords =
+            new Passwords(() -> access, checks::add, () -> nanos, InstantSource.system(), (hash, password) -> {
+                hashed++;
+                return hash.matches(password);
+            });
 
     @BeforeEach
     void cacheThePassword() {
@@ -88,6 +93,22 @@ final class PasswordsTest {
         for (int i = 0; i < 100; i++) {
             assertGetsIn("home");
         }
+    }
+
+    @Test
+    void loginsThatWaitTogetherShareTheCheckOfARightPassword() {
+        access.putUser(new User("ben", List.of(), HASH), 2);
+        List<Outcome> outcomes = new ArrayList<>();
+        hashed = 0;
+        for (int i = 0; i < 20; i++) {
+            passwords.login("address" + i, "ben", "right", outcomes::add);
+        }
+        passwords.login("guesser", "ben", "wrong", outcomes::add);
+        runChecks();
+
+        assertThat(outcomes.subList(0, 20)).hasOnlyElementsOfType(Outcome.Token.class);
+        assertThat(outcomes.get(20)).isInstanceOf(Outcome.Wrong.class);
+        assertThat(hashed).isEqualTo(2);
     }
 
     @Test
