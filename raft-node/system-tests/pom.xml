@@ -87,5 +87,13 @@
         <tests.jvms>3</tests.jvms>
       </properties>
     </profile>
+    <profile>
+      <id>slow</id>
+      <activation><property><name>groups</name><value>slow</value></property></activation>
+      <properties>
+        <!-- Most of these tests start processes. Beside five JVMs of them, a node can need 20 s to start. -->
+        <tests.jvms>3</tests.jvms>
+      </properties>
+    </profile>
   </profiles>
 </project>

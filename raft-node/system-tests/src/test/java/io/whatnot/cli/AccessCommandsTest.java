@@ -36,6 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class AccessCommandsTest {
+    /** A login takes seconds of processor time in a cold JVM. */
+    private static final String TIMEOUT = "3m";
+
     @SuppressWarnings("NullAway.Init")
     private Path folder;
 
@@ -69,7 +72,7 @@ final class AccessCommandsTest {
     private Ran run(List<String> who, String command) {
         List<String> arguments =
                 new ArrayList<>(List.of("-c", cluster.endpoints(), "--tls-ca", folder.resolve("ca.pem") + ""));
-        arguments.addAll(List.of("--timeout", "3m")); // a login takes seconds of processor time in a cold JVM
+        arguments.addAll(List.of("--timeout", TIMEOUT));
         arguments.addAll(who);
         arguments.addAll(List.of(command.split(" ", -1)));
         StringWriter out = new StringWriter();
@@ -224,12 +227,14 @@ final class AccessCommandsTest {
                 "cy",
                 "--password-file",
                 old.toString(),
+                "--timeout",
+                TIMEOUT,
                 "watch",
                 "--state",
                 "/news");
         CompletableFuture<Integer> code = CompletableFuture.supplyAsync(
                 () -> Whatnot.run(new PrintWriter(out, true), new PrintWriter(out, true), watch));
-        await().until(() -> out.toString().contains("is        /news"));
+        await().untilAsserted(() -> assertThat(out.toString()).contains("is        /news"));
         asAdmin("user password cy --from " + Files.writeString(folder.resolve("new"), "a new password\n"));
         assertThat(code.get(45, TimeUnit.SECONDS)).isEqualTo(1);
         assertThat(out.toString()).contains("the watch has ended: UNAUTHENTICATED");
