@@ -36,9 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class AccessCommandsTest {
-    /** A login takes seconds of processor time in a cold JVM. */
-    private static final String TIMEOUT = "3m";
-
     @SuppressWarnings("NullAway.Init")
     private Path folder;
 
@@ -72,7 +69,7 @@ final class AccessCommandsTest {
     private Ran run(List<String> who, String command) {
         List<String> arguments =
                 new ArrayList<>(List.of("-c", cluster.endpoints(), "--tls-ca", folder.resolve("ca.pem") + ""));
-        arguments.addAll(List.of("--timeout", TIMEOUT));
+        arguments.addAll(List.of("--timeout", "3m")); // a login takes seconds of processor time in a cold JVM
         arguments.addAll(who);
         arguments.addAll(List.of(command.split(" ", -1)));
         StringWriter out = new StringWriter();
@@ -227,8 +224,6 @@ final class AccessCommandsTest {
                 "cy",
                 "--password-file",
                 old.toString(),
-                "--timeout",
-                TIMEOUT,
                 "watch",
                 "--state",
                 "/news");
