@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -46,13 +47,17 @@ final class DamagedSnapshotClusterTest {
         cluster.startAll();
         int leader = cluster.awaitLeader();
         int behind = (leader + 1) % 3;
+        // On a busy machine, either of them may lead by the time that the snapshot is sent.
+        List<Integer> senders = List.of(leader, (leader + 2) % 3);
         try (NamespaceManager client = cluster.connect("client")) {
             Namespace ns = client.namespace("shop");
             cluster.stop(behind);
-            Path image = freshSnapshot(ns, leader);
-            byte[] bytes = Files.readAllBytes(image);
-            bytes[bytes.length - 3] ^= 1; // of its checksum
-            Files.write(image, bytes);
+            List<Path> images = freshSnapshots(ns, senders);
+            for (Path image : images) {
+                byte[] bytes = Files.readAllBytes(image);
+                bytes[bytes.length - 3] ^= 1; // of its checksum
+                Files.write(image, bytes);
+            }
 
             cluster.logOnDisk(onDisk);
             cluster.start(behind);
@@ -63,11 +68,14 @@ final class DamagedSnapshotClusterTest {
                             + " image is damaged: its checksum is ");
             assertThat(cluster.node(behind).engine().state().elements().namespaces())
                     .isEmpty();
-            assertThat(cluster.fatal(leader)).isEmpty();
+            assertThat(senders).flatMap(cluster::fatal).isEmpty();
             cluster.stop(behind);
             write(ns, 250);
-            await().atMost(PATIENCE)
-                    .until(() -> !Files.exists(image) && image(leader).isPresent());
+            for (int sender : senders) {
+                await().atMost(PATIENCE)
+                        .until(() -> images.stream().noneMatch(Files::exists)
+                                && image(sender).isPresent());
+            }
             cluster.start(behind);
             cluster.awaitLeader();
             cluster.awaitSameState();
@@ -80,14 +88,18 @@ final class DamagedSnapshotClusterTest {
         }
     }
 
-    /** Writes until a node has cut its log at a snapshot, and has just made another, which stays for a while. */
-    private Path freshSnapshot(Namespace ns, int node) throws Exception {
+    /** Writes until each node has cut its log at a snapshot, and has just made another, which stays for a while. */
+    private List<Path> freshSnapshots(Namespace ns, List<Integer> nodes) throws Exception {
         write(ns, 250);
         for (int i = 0; i < 100; i++) {
             write(ns, 20);
-            Optional<Path> image = image(node);
-            if (image.isPresent() && applied(node) - index(image.get()) < 50) {
-                return image.get();
+            long applied = nodes.stream().mapToLong(this::applied).max().orElseThrow();
+            List<Path> fresh = new ArrayList<>();
+            for (int node : nodes) {
+                image(node).filter(image -> applied - index(image) < 50).ifPresent(fresh::add);
+            }
+            if (fresh.size() == nodes.size()) {
+                return fresh;
             }
         }
         throw new AssertionError("no snapshot was made of 2,000 entries");
