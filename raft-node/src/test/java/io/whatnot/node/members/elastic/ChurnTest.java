@@ -28,6 +28,11 @@ class ChurnTest {
     }
 
     @Test
+    void aLeaderThatWasReplacedInTheLastPartitionStepsDown() {
+        run(new World(World.Kind.TRUSTED_LIST, 15881643403971L));
+    }
+
+    @Test
     void theFenceNeedsNoProofs() {
         runAll(World::ofDatabase);
     }
@@ -75,6 +80,7 @@ class ChurnTest {
         world.store.isFlaky = false;
         world.delayMillisMax = 5;
         world.start();
+        world.pass(World.ROUND_MILLIS); // a leader that was cut off needs one heartbeat to learn of the next term
         world.settle();
         assertThat(world.running().filter(it -> it.seat.serves())).hasSize(1);
     }

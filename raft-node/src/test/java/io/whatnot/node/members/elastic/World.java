@@ -35,7 +35,7 @@ final class World {
         LIST
     }
 
-    private static final long ROUND_MILLIS = 100;
+    static final long ROUND_MILLIS = 100;
     private static final long BEGINNING = Instant.parse("2027-03-01T10:00:00Z").toEpochMilli();
 
     final VirtualScheduler clock = new VirtualScheduler();
