@@ -28,8 +28,9 @@ import org.slf4j.LoggerFactory;
  * leaves a node that looks healthy but does not work. The JVM flag {@code -XX:+ExitOnOutOfMemoryError} prevents that,
  * but it can't be set at run time, and is easy to forget when starting a node by hand.
  *
- * <p>The process exits when a full collection frees nothing. The JVM throws the error only then, so this also covers
- * errors that are caught. It also exits when a thread of this class can't allocate, and when the error is uncaught.
+ * <p>The process exits when a collection of a full heap frees nothing, even if the error is caught. It also exits when a
+ * thread of this class can't allocate, and when the error is uncaught. Only the flag covers a caught error in a heap that
+ * has room: JDK 17 can throw one while native code holds up the collector.
  */
 final class OutOfMemoryExit {
     /** The exit code that the JVM uses for {@code -XX:+ExitOnOutOfMemoryError}. */
@@ -100,7 +101,7 @@ final class OutOfMemoryExit {
         return String.valueOf(failure.getMessage()).contains("native thread");
     }
 
-    /** Checks a collection. The JVM throws an OutOfMemoryError only after a full collection that freed nothing. */
+    /** Exits if this was a collection of a full heap that freed nothing. */
     private static void collected(Notification event) {
         if (!event.getType().equals(GarbageCollectionNotificationInfo.GARBAGE_COLLECTION_NOTIFICATION)) {
             return;

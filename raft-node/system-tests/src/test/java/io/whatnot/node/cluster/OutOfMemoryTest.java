@@ -54,7 +54,8 @@ final class OutOfMemoryTest {
     @ValueSource(strings = {"UseSerialGC", "UseG1GC", "UseParallelGC"})
     void theProcessEndsThoughTheErrorWasCaught(String collector) throws Exception {
         List<String> endpoints = FreePorts.endpoints(2);
-        List<String> flags = List.of("-XX:-UseSerialGC", "-XX:+" + collector, "-Xmx100m");
+        // With a heap that has to grow, JDK 17 may throw before the heap is full, if another thread unpacks a class.
+        List<String> flags = List.of("-XX:-UseSerialGC", "-XX:+" + collector, "-Xms100m", "-Xmx100m");
         List<String> arguments = List.of(
                 "--cluster=test",
                 "--node=n1",
