@@ -145,13 +145,13 @@ final class FailingWritersTest {
                     .isEqualTo(before.stream().map(price -> price + 1).toList());
         }
         if (step == Step.EVICTING) {
-            writer.relay.cut();
+            writer.proxy.stall();
             writer.post("/go");
             eventually(() -> assertThat(writer.get("/held")).isZero());
         }
 
         switch (fault) {
-            case CUT_OFF -> writer.relay.cut();
+            case CUT_OFF -> writer.proxy.stall();
             case PAUSE -> writer.signal("STOP");
             case KILL -> writer.signal("KILL");
         }
@@ -165,13 +165,13 @@ final class FailingWritersTest {
         } else {
             if (fault == Fault.PAUSE) {
                 writer.signal("CONT");
-                writer.relay.heal();
+                writer.proxy.heal();
             }
             writer.post("/go");
             if (step != Step.EVICTING) { // it commits, or refuses to, while it is still cut off
                 writes.forEach(CompletableFuture::join);
             }
-            writer.relay.heal();
+            writer.proxy.heal();
             writes.forEach(CompletableFuture::join);
         }
         awaitHitsThatEqualTheDatabase(all());

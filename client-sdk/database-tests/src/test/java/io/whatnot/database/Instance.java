@@ -3,6 +3,7 @@ package io.whatnot.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.whatnot.core.testing.proxy.FaultyProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -21,7 +22,7 @@ final class Instance implements AutoCloseable {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    final Relay relay = new Relay(Integer.getInteger("node.port"));
+    final FaultyProxy proxy = new FaultyProxy();
     private final Process process;
     private final int port;
 
@@ -42,7 +43,7 @@ final class Instance implements AutoCloseable {
                 "--spring.datasource.url=" + Database.URL,
                 "--spring.jpa.open-in-view=false",
                 "--whatnot.name=" + name,
-                "--whatnot.endpoints=" + relay.endpoint(),
+                "--whatnot.endpoints=" + proxy.forward("127.0.0.1:0", "127.0.0.1:" + Integer.getInteger("node.port")),
                 "--whatnot.namespace=" + namespace,
                 "--whatnot.cache.enabled=true",
                 "--whatnot.cache.defaults.store-by-copy=true"));
@@ -90,6 +91,6 @@ final class Instance implements AutoCloseable {
     @Override
     public void close() throws IOException {
         process.destroyForcibly().onExit().join();
-        relay.close();
+        proxy.close();
     }
 }

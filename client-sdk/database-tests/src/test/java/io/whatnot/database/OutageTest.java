@@ -26,7 +26,7 @@ final class OutageTest {
                 instance.post("/open/raise?id=" + product);
             }
 
-            instance.relay.cut();
+            instance.proxy.stall();
             List<CompletableFuture<HttpResponse<String>>> writes = new ArrayList<>();
             for (int write = 0; write < WRITES; write++) {
                 writes.add(instance.send("POST", "/open/raise?id=" + write % PRODUCTS));
@@ -40,12 +40,16 @@ final class OutageTest {
             }
             assertThat(instance.send("GET", "/actuator/health/liveness").join().statusCode())
                     .isEqualTo(200);
-            await().atMost(Duration.ofMinutes(1)).until(() -> instance.send("GET", "/actuator/health").join().statusCode() == 503);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> instance.send("GET", "/actuator/health").join().statusCode() == 503);
             List<Long> prices = Database.prices();
-            assertThat(instance.send("POST", "/open/raise?id=0").join().statusCode()).isEqualTo(500);
-            assertThat(Database.prices()).as("a write is refused before its commit").isEqualTo(prices);
+            assertThat(instance.send("POST", "/open/raise?id=0").join().statusCode())
+                    .isEqualTo(500);
+            assertThat(Database.prices())
+                    .as("a write is refused before its commit")
+                    .isEqualTo(prices);
 
-            instance.relay.heal();
+            instance.proxy.heal();
             await().atMost(Duration.ofMinutes(1))
                     .ignoreExceptions()
                     .untilAsserted(() -> instance.post("/open/raise?id=0"));

@@ -40,7 +40,7 @@ public class Shop {
         Runtime.getRuntime().halt(0);
     }
 
-    /** It stays behind its relay. */
+    /** It stays behind its proxy. */
     @Bean
     static WhatnotCustomizer onlyTheGivenEndpoint() {
         return builder -> builder.followLeader(false);

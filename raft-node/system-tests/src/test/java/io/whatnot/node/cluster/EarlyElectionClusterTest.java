@@ -12,6 +12,7 @@ import com.google.protobuf.Message;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.proxy.FaultyProxy;
 import io.whatnot.node.raft.transport.PeerIds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -52,17 +53,17 @@ final class EarlyElectionClusterTest {
 
     @Test
     void aHealthyLeaderKeepsItsTermWhenTheConnectionsToItsFollowersAreReset(@TempDir Path folder) throws Exception {
-        try (SwallowingRelay relay = new SwallowingRelay();
+        try (FaultyProxy proxy = new FaultyProxy();
                 TestCluster cluster = TestCluster.of(folder, 3)) {
-            cluster.behind(relay);
+            cluster.behind(proxy);
             start(cluster, 0);
             long term = cluster.node(0).status().getTerm();
-            int accepted = relay.accepted();
+            int accepted = proxy.accepted();
 
-            relay.reset(cluster.raft(1));
-            relay.reset(cluster.raft(2));
+            proxy.reset(cluster.raft(1));
+            proxy.reset(cluster.raft(2));
 
-            await().atMost(PATIENCE).until(() -> relay.accepted() > accepted);
+            await().atMost(PATIENCE).until(() -> proxy.accepted() > accepted);
             await().during(Duration.ofSeconds(2))
                     .atMost(PATIENCE)
                     .until(() -> cluster.running().stream()
@@ -73,14 +74,16 @@ final class EarlyElectionClusterTest {
 
     @Test
     void oneFollowerThatIsCutOffFromTheLeaderDoesNotDeposeIt(@TempDir Path folder) throws Exception {
-        try (SwallowingRelay relay = new SwallowingRelay();
+        try (FaultyProxy proxy = new FaultyProxy();
                 TestCluster cluster = TestCluster.of(folder, 3)) {
-            cluster.behind(relay);
+            cluster.behind(proxy);
             start(cluster, 0);
             long term = cluster.node(0).status().getTerm();
 
-            relay.refuse(cluster.raft(0)); // the leader's own connections stay
-            relay.refuse(cluster.raft(1));
+            proxy.stopListening(cluster.raft(0));
+            proxy.reset(cluster.raft(0)); // the leader's own connections stay
+            proxy.stopListening(cluster.raft(1));
+            proxy.reset(cluster.raft(1));
 
             await().atMost(PATIENCE)
                     .until(() -> cluster.node(1).status().getRole().equals("electing"));

@@ -10,6 +10,7 @@ import io.whatnot.client.Put;
 import io.whatnot.client.SubtreeCache;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.proxy.FaultyProxy;
 import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.node.net.PeerChannels;
 import java.io.IOException;
@@ -29,17 +30,17 @@ import org.junit.jupiter.api.io.TempDir;
 class SilentConnectionsClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    private final SwallowingRelay relay = new SwallowingRelay();
+    private final FaultyProxy proxy = new FaultyProxy();
 
     @AfterEach
-    void closeRelay() throws IOException {
-        relay.close();
+    void closeProxy() {
+        proxy.close();
     }
 
     private TestCluster start(Path folder, int size) throws IOException {
         TestCluster cluster = TestCluster.of(folder, size);
         cluster.electionTimeout(1_000);
-        cluster.behind(relay);
+        cluster.behind(proxy);
         cluster.startAll();
         return cluster;
     }
@@ -60,7 +61,7 @@ class SilentConnectionsClusterTest {
             SubtreeCache<String> cache = app.cache("/config", Value::text);
             LeaseContext lease = app.lease("/lock").acquire();
 
-            relay.forget();
+            proxy.silenceConnections();
             try (NamespaceManager other = connectOnlyTo(cluster.endpoint(0))) {
                 other.namespace("app").put("/config/a", Value.of("after"));
             }
@@ -68,7 +69,7 @@ class SilentConnectionsClusterTest {
             await().during(Duration.ofSeconds(12)).atMost(PATIENCE).until(lease::isHeld); // longer than the ttl
             await().atMost(PATIENCE).until(() -> cache.get("/config/a").equals(Optional.of("after")));
             app.put("/config/b", Value.of("written"));
-            await().atMost(PATIENCE).until(() -> relay.open() <= 2); // the requests' and the watches'
+            await().atMost(PATIENCE).until(() -> proxy.open() <= 2); // the requests' and the watches'
         }
     }
 
@@ -77,7 +78,7 @@ class SilentConnectionsClusterTest {
         try (TestCluster cluster = start(folder, 1);
                 GrpcWire wire = new GrpcWire(PeerChannels::open, PeerChannels::callingLoop)) {
             wire.status(cluster.endpoint(0)).get(60, TimeUnit.SECONDS);
-            relay.forget();
+            proxy.silenceConnections();
             assertThat(wire.status(cluster.endpoint(0))
                             .get(60, TimeUnit.SECONDS)
                             .getNode())
@@ -92,7 +93,7 @@ class SilentConnectionsClusterTest {
             Namespace app = client.namespace("app");
             LeaseContext lease = app.lease("/lock").acquire();
             for (int round = 0; round < 3; round++) {
-                relay.forget();
+                proxy.silenceConnections();
                 long start = System.nanoTime();
                 app.put("/round", Value.of("" + round));
                 assertThat(app.get("/round")).isPresent();
@@ -113,21 +114,21 @@ class SilentConnectionsClusterTest {
         Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.2 second.test\n");
         String nodes =
                 "n1=%s/%s,n2=second.test:%d/second.test:%d".formatted(own.get(0), own.get(1), clientPort, raftPort);
-        try (SwallowingRelay moved = new SwallowingRelay();
+        try (FaultyProxy moved = new FaultyProxy();
                 NodeProcess first = startProcess(hosts, "n1", nodes, own.get(0), own.get(1));
                 NodeProcess second = startProcess(hosts, "n2", nodes, own.get(2), own.get(3));
                 NamespaceManager client = connectOnlyTo(own.get(0))) {
-            relay.forward("127.0.0.2:" + clientPort, own.get(2));
-            relay.forward("127.0.0.2:" + raftPort, own.get(3));
+            proxy.forward("127.0.0.2:" + clientPort, own.get(2));
+            proxy.forward("127.0.0.2:" + raftPort, own.get(3));
             moved.forward("127.0.0.3:" + clientPort, own.get(2));
             moved.forward("127.0.0.3:" + raftPort, own.get(3));
             Namespace app = client.namespace("app");
             app.put("/where", Value.of("old"));
 
-            relay.vanish();
-            int attempts = relay.accepted();
+            proxy.vanish();
+            int attempts = proxy.accepted();
             app.putAsync("/where", Value.of("nowhere"), Put.with());
-            await().atMost(PATIENCE).until(() -> relay.accepted() > attempts); // the old address is in the cache
+            await().atMost(PATIENCE).until(() -> proxy.accepted() > attempts); // the old address is in the cache
             Files.writeString(hosts, "127.0.0.3 second.test\n");
 
             long start = System.nanoTime();

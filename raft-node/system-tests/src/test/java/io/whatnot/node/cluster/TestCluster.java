@@ -6,6 +6,7 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.state.image.ImageWriter;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.proxy.FaultyProxy;
 import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.node.WhatnotNode;
 import io.whatnot.node.config.NodeConfig;
@@ -19,7 +20,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -214,13 +217,17 @@ final class TestCluster implements AutoCloseable {
         this.access = access;
     }
 
-    /** Puts a relay at each endpoint of each node. Call it before a node starts. */
-    void behind(SwallowingRelay relay) throws IOException {
+    /** Puts a proxy at each endpoint of each node. Call it before a node starts. */
+    void behind(FaultyProxy proxy) throws IOException {
+        Map<String, String> targets = new HashMap<>();
         for (NodeConfig.Member member : members) {
-            relay.forward(member.client(), FreePorts.endpoint());
-            relay.forward(member.raft(), FreePorts.endpoint());
+            for (String endpoint : List.of(member.client(), member.raft())) {
+                String target = FreePorts.endpoint();
+                targets.put(endpoint, target);
+                proxy.forward(endpoint, target);
+            }
         }
-        listening = relay::target;
+        listening = endpoint -> Objects.requireNonNull(targets.get(endpoint));
     }
 
     /** Has nodes that are started from now on serve HTTP at these addresses. */

@@ -4,6 +4,7 @@ import io.whatnot.client.Admin;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.testing.proxy.Link;
 import io.whatnot.node.cluster.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;

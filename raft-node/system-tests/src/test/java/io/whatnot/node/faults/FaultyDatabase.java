@@ -1,25 +1,13 @@
 package io.whatnot.node.faults;
 
-import io.netty.bootstrap.Bootstrap;
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
+import io.whatnot.core.testing.proxy.FaultyProxy;
+import io.whatnot.core.testing.proxy.Link;
+import io.whatnot.core.testing.proxy.Route;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class FaultyDatabase implements AutoCloseable {
     static final Pattern SERVER = Pattern.compile("//127\\.0\\.0\\.1:([0-9]+)");
 
+    private static final String DATABASE = "database";
+
     enum Trouble {
         /** As during a restart. */
         REFUSES,
@@ -45,15 +35,12 @@ final class FaultyDatabase implements AutoCloseable {
 
     private record Spell(Trouble trouble, Predicate<String> hits) {}
 
-    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final FaultyProxy proxy;
     private final @Nullable Server h2;
     private final String url;
     private final int port;
     private final List<Spell> spells = new CopyOnWriteArrayList<>();
-
-    // These belong to the loop.
     private final Random random;
-    private final Map<String, Link> links = new HashMap<>();
 
     FaultyDatabase(String given, long seed) throws IOException {
         random = new Random(seed);
@@ -74,88 +61,52 @@ final class FaultyDatabase implements AutoCloseable {
         }
         Matcher server = SERVER.matcher(url);
         port = server.find() ? Integer.parseInt(server.group(1)) : 0;
-        var unused = loop.scheduleAtFixedRate(this::breakSome, 1, 1, TimeUnit.SECONDS);
+        proxy = new FaultyProxy(seed);
     }
 
     /** The URL for the instance at this address. */
-    String urlFor(String address) {
-        Channel proxy = new ServerBootstrap()
-                .group(loop)
-                .channel(NioServerSocketChannel.class)
-                .childOption(ChannelOption.AUTO_READ, false)
-                .childHandler(new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel accepted) {
-                        pass(accepted, address);
-                    }
-                })
-                .bind("127.0.0.1", 0)
-                .syncUninterruptibly()
-                .channel();
-        return SERVER.matcher(url).replaceFirst("//127.0.0.1:" + ((InetSocketAddress) proxy.localAddress()).getPort());
+    String urlFor(String address) throws IOException {
+        Route forward = new Route.Forward(address, DATABASE, "127.0.0.1:" + port);
+        String endpoint =
+                proxy.listen("127.0.0.1:0", source -> has(address, Trouble.REFUSES) ? Route.Drop.CLOSE : forward);
+        return SERVER.matcher(url).replaceFirst("//" + endpoint);
     }
 
     /** The instances at these addresses meet that trouble. Returns when it is over. */
     void trouble(Trouble trouble, Predicate<String> addresses, Duration time) throws InterruptedException {
         Spell spell = new Spell(trouble, addresses);
         spells.add(spell);
-        loop.submit(() -> links.forEach(this::adjust)).syncUninterruptibly();
-        TimeUnit.MILLISECONDS.sleep(time.toMillis());
+        proxy.impose(this::adjust);
+        for (long second = 0; second < time.toSeconds(); second++) {
+            TimeUnit.SECONDS.sleep(1);
+            proxy.changeAll((from, to, link) -> {
+                if (trouble == Trouble.RESETS && to.equals(DATABASE) && addresses.test(from) && random.nextBoolean()) {
+                    link.breakConnections();
+                }
+            });
+        }
         spells.remove(spell);
-        loop.submit(() -> links.forEach(this::adjust)).syncUninterruptibly();
+        proxy.impose(this::adjust);
     }
 
     private boolean has(String address, Trouble trouble) {
         return spells.stream().anyMatch(spell -> spell.trouble == trouble && spell.hits.test(address));
     }
 
-    private void adjust(String address, Link link) {
+    private void adjust(String from, String to, Link link) {
+        String address = to.equals(DATABASE) ? from : to;
         if (has(address, Trouble.REFUSES)) {
             link.breakConnections();
         }
         if (has(address, Trouble.IS_SILENT)) {
             link.stall();
-        } else {
-            link.heal();
-            link.delay(has(address, Trouble.IS_SLOW) ? 3_000 : has(address, Trouble.RESETS) ? 400 : 0);
         }
-    }
-
-    private void breakSome() {
-        links.forEach((address, link) -> {
-            if (has(address, Trouble.RESETS) && random.nextBoolean()) {
-                link.breakConnections();
-            }
-        });
-    }
-
-    private void pass(Channel accepted, String address) {
-        if (!links.containsKey(address)) {
-            links.put(address, new Link(new Random(random.nextLong())));
-            adjust(address, links.get(address));
-        }
-        if (has(address, Trouble.REFUSES)) {
-            accepted.close();
-            return;
-        }
-        new Bootstrap()
-                .group(loop)
-                .channel(NioSocketChannel.class)
-                .option(ChannelOption.AUTO_READ, false)
-                .handler(new ChannelInboundHandlerAdapter())
-                .connect("127.0.0.1", port)
-                .addListener((ChannelFuture connected) -> {
-                    if (connected.isSuccess()) {
-                        Pipe.join(accepted, links.get(address), connected.channel(), links.get(address));
-                    } else {
-                        accepted.close();
-                    }
-                });
+        link.delay(has(address, Trouble.IS_SLOW) ? 3_000 : has(address, Trouble.RESETS) ? 400 : 0);
     }
 
     @Override
     public void close() {
-        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        proxy.close();
         if (h2 != null) {
             h2.stop();
         }

@@ -1,17 +1,9 @@
 package io.whatnot.node.faults;
 
-import io.netty.bootstrap.Bootstrap;
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.proxy.FaultyProxy;
+import io.whatnot.core.testing.proxy.Link;
+import io.whatnot.core.testing.proxy.Route;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -24,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -39,7 +30,6 @@ import java.util.function.Consumer;
 final class FaultyNetwork implements AutoCloseable {
     private static final int PROCESSES_MAX = 20;
     private static final int NODES_MAX = 5;
-    private static final int BACKLOG = 128;
 
     /** The JVM of a process keeps the address of a name for 30 s by default, which a run would mostly wait for. */
     private static final String SHORT_NAME_CACHE = "-Dsun.net.inetaddr.ttl=1";
@@ -58,15 +48,14 @@ final class FaultyNetwork implements AutoCloseable {
     private final int[] clientPorts;
     private final int[] raftPorts;
     private final int[] etcdPorts;
-    private final Link[][] links;
+    private final int processes;
     /** Which of its two addresses each node's name has. */
     private final int[] sides;
-    /** By node and side. Changed and read by the network's thread. */
+    /** By node and side. Guarded by this. */
     private final Occupant[][] occupants;
 
     private final Map<Path, Integer> hostsFiles = new HashMap<>();
-    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private final List<Channel> listening = new ArrayList<>();
+    private final FaultyProxy proxy;
 
     private FaultyNetwork(int nodes, int processes, String block, long seed) throws IOException {
         this.nodes = nodes;
@@ -74,16 +63,11 @@ final class FaultyNetwork implements AutoCloseable {
         this.clientPorts = freePorts();
         this.raftPorts = freePorts();
         this.etcdPorts = freePorts();
-        this.links = new Link[processes][processes];
+        this.processes = processes;
         this.sides = new int[nodes];
         this.occupants = new Occupant[nodes][];
         Arrays.setAll(occupants, node -> new Occupant[] {Occupant.NODE, Occupant.NOBODY});
-        Random random = new Random(seed);
-        for (int from = 0; from < processes; from++) {
-            for (int to = 0; to < processes; to++) {
-                links[from][to] = new Link(new Random(random.nextLong()));
-            }
-        }
+        this.proxy = new FaultyProxy(seed);
     }
 
     /**
@@ -124,7 +108,7 @@ final class FaultyNetwork implements AutoCloseable {
     }
 
     private void listen(int to) throws BindException {
-        for (int from = 0; from < links.length; from++) {
+        for (int from = 0; from < processes; from++) {
             for (int side = 0; side < 2 && from != to; side++) {
                 listen(from, to, side, clientPorts[to]);
                 listen(from, to, side, from < nodes ? raftPorts[to] : etcdPorts[to]);
@@ -154,57 +138,15 @@ final class FaultyNetwork implements AutoCloseable {
     }
 
     private void listen(int from, int to, int side, int port) throws BindException {
-        ChannelFuture bound = new ServerBootstrap()
-                .group(loop)
-                .channel(NioServerSocketChannel.class)
-                .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                .childOption(ChannelOption.AUTO_READ, false)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childHandler(new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel accepted) {
-                        switch (occupants[to][side]) {
-                            case NODE -> connect(accepted, from, to, new InetSocketAddress(address(to), port));
-                            case STRANGER ->
-                                connect(accepted, from, to, new InetSocketAddress(strangerAddress(), port));
-                            case NOBODY ->
-                                accepted.config().setAutoRead(true); // without a handler, Netty drops the bytes
-                        }
-                    }
-                })
-                .bind(proxyAddress(from, to, side), port)
-                .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new BindException(String.valueOf(bound.cause()));
-        }
-        listening.add(bound.channel());
+        proxy.listen(proxyAddress(from, to, side) + ":" + port, source -> switch (occupant(to, side)) {
+            case NODE -> new Route.Forward(address(from), address(to), address(to) + ":" + port);
+            case STRANGER -> new Route.Forward(address(from), address(to), strangerAddress() + ":" + port);
+            case NOBODY -> Route.Drop.SWALLOW;
+        });
     }
 
-    private void connect(Channel accepted, int from, int to, InetSocketAddress destination) {
-        new Bootstrap()
-                .group(accepted.eventLoop())
-                .channel(NioSocketChannel.class)
-                .option(ChannelOption.AUTO_READ, false)
-                .option(ChannelOption.TCP_NODELAY, true)
-                .handler(new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel connecting) {
-                        // the handlers come with the other end
-                    }
-                })
-                // Not from where nodes listen: an outgoing connection could take the port of one that is down.
-                .connect(destination, new InetSocketAddress(proxyAddress(from, to, 0), 0))
-                .addListener((ChannelFuture connected) -> {
-                    if (!connected.isSuccess()) {
-                        accepted.close();
-                        return;
-                    }
-                    Channel node = connected.channel();
-                    accepted.pipeline().addLast(new Pipe(links[from][to], accepted, node));
-                    node.pipeline().addLast(new Pipe(links[to][from], node, accepted));
-                    accepted.config().setAutoRead(true);
-                    node.config().setAutoRead(true);
-                });
+    private synchronized Occupant occupant(int node, int side) {
+        return occupants[node][side];
     }
 
     private String address(int process) {
@@ -222,7 +164,7 @@ final class FaultyNetwork implements AutoCloseable {
     }
 
     int processes() {
-        return links.length;
+        return processes;
     }
 
     static String name(int node) {
@@ -287,7 +229,7 @@ final class FaultyNetwork implements AutoCloseable {
 
     /** Changes the link from one process to another; returns when it is changed. */
     void change(int from, int to, Consumer<Link> change) {
-        loop.submit(() -> change.accept(links[from][to])).syncUninterruptibly();
+        proxy.change(address(from), address(to), change);
     }
 
     /** Changes both links between two processes. */
@@ -297,9 +239,8 @@ final class FaultyNetwork implements AutoCloseable {
     }
 
     /** Changes who answers at the address that a node's name has now. */
-    void occupy(int node, Occupant occupant) {
-        int side = sides[node];
-        loop.submit(() -> occupants[node][side] = occupant).syncUninterruptibly();
+    synchronized void occupy(int node, Occupant occupant) {
+        occupants[node][sides[node]] = occupant;
     }
 
     /** Gives a node's name its other address, where the node answers. The old address keeps its occupant. */
@@ -313,16 +254,11 @@ final class FaultyNetwork implements AutoCloseable {
 
     /** All links are as they were. */
     void heal() {
-        for (int from = 0; from < links.length; from++) {
-            for (int to = 0; to < links.length; to++) {
-                change(from, to, Link::heal);
-            }
-        }
+        proxy.heal();
     }
 
     @Override
     public void close() {
-        listening.forEach(Channel::close);
-        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        proxy.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.whatnot.node.faults;
 
+import io.whatnot.core.testing.proxy.FaultyProxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -122,7 +123,7 @@ final class Partitions {
         return round.sideOf(from) != round.sideOf(to);
     }
 
-    private ElasticNetwork.Condition stalling(BiPredicate<String, String> isCut, boolean clientsToo) {
+    private FaultyProxy.LinkFault stalling(BiPredicate<String, String> isCut, boolean clientsToo) {
         return (from, to, link) -> {
             boolean isExempt = !clientsToo && !Collections.disjoint(stage.clientAddresses(), List.of(from, to));
             if (!from.equals(to) && !isExempt && isCut.test(from, to)) {

@@ -1,14 +1,15 @@
-package io.whatnot.node.faults;
+package io.whatnot.core.testing.proxy;
 
 import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
- * What becomes of the bytes from one process to another, on whatever connections they are. Touched by the network's thread
+ * What becomes of the bytes from one process to another, on whatever connections they are. Touched by the proxy's thread
  * alone.
  */
-final class Link {
+public final class Link {
     /** TCP makes of a lost packet one that comes that much later, at least. */
     private static final long RETRANSMISSION_MILLIS = 200;
 
@@ -35,34 +36,40 @@ final class Link {
     }
 
     /** Nothing passes until it is healed; what was sent before that passes then. */
-    void stall() {
+    public void stall() {
         stalled = true;
     }
 
     /** Every piece comes up to so much later. */
-    void delay(long millisMax) {
+    public void delay(long millisMax) {
         delayMillisMax = millisMax;
     }
 
     /** Of a hundred pieces so many come later by what it takes to send them again. */
-    void lose(int percent) {
+    public void lose(int percent) {
         lossPercent = percent;
     }
 
-    void heal() {
+    public void heal() {
+        replaceFaults(link -> {});
+    }
+
+    /** No byte passes between the old faults and the new ones. */
+    void replaceFaults(Consumer<Link> faults) {
         stalled = false;
         delayMillisMax = 0;
         lossPercent = 0;
+        faults.accept(this);
         Set.copyOf(pipes).forEach(Pipe::pump); // those that end leave the set
     }
 
     /** Both ends of all connections are told that they are broken. */
-    void breakConnections() {
+    public void breakConnections() {
         Set.copyOf(pipes).forEach(Pipe::abort);
     }
 
     /** The present connections swallow all bytes for good, as behind a NAT that has dropped them. New ones work. */
-    void silenceConnections() {
+    public void silenceConnections() {
         Set.copyOf(pipes).forEach(Pipe::silence);
     }
 

@@ -1,4 +1,4 @@
-package io.whatnot.node.faults;
+package io.whatnot.core.testing.proxy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
