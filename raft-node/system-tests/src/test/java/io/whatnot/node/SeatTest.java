@@ -25,7 +25,7 @@ import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.node.config.InstanceSettings;
 import io.whatnot.node.config.NodeConfig;
-import io.whatnot.node.faults.RaftLock;
+import io.whatnot.node.faults.elastic.RaftLock;
 import io.whatnot.node.members.elastic.seat.Generation;
 import io.whatnot.node.members.elastic.seat.Host;
 import io.whatnot.node.members.elastic.seat.MemberId;

@@ -1,0 +1,129 @@
+package io.whatnot.node.faults.elastic;
+
+import io.whatnot.node.faults.FaultKind;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+
+/** What is done to elastic members. Faults of different groups may overlap. */
+enum ElasticFault implements FaultKind {
+    SCALE_UP(Group.SCALE, 8, (round, random) -> new Scaling(round, random).up()),
+    SCALE_DOWN(Group.SCALE, 5, (round, random) -> new Scaling(round, random).down()),
+    ROLLING(Group.SCALE, 3, (round, random) -> new Scaling(round, random).rolling()),
+    BLUE_GREEN(Group.SCALE, 3, (round, random) -> new Scaling(round, random).blueGreen()),
+    STOP_ALL(Group.SCALE, 1, (round, random) -> new Scaling(round, random).stopAll()),
+    KILL_LEADER(Group.KILL, 3, (round, random) -> new Crashes(round, random).leader()),
+    KILL_ANY(Group.KILL, 2, (round, random) -> new Crashes(round, random).any()),
+    KILL_MINORITY(Group.KILL, 3, (round, random) -> new Crashes(round, random).minority()),
+    KILL_MAJORITY(Group.KILL, 4, (round, random) -> new Crashes(round, random).majority()),
+    KILL_ALL(Group.KILL, 1, (round, random) -> new Crashes(round, random).all()),
+    PAUSE_LEADER(Group.PAUSE, 2, (round, random) -> new Outages(round, random).pauseLeader()),
+    PAUSE_ANY(Group.PAUSE, 2, (round, random) -> new Outages(round, random).pauseAny()),
+    PAUSE_MAJORITY(Group.PAUSE, 1, (round, random) -> new Outages(round, random).pauseMajority()),
+    STARVE_ANY(Group.HOST, 2, (round, random) -> new Hardships(round, random).starveAny()),
+    STARVE_ALL(Group.HOST, 1, (round, random) -> new Hardships(round, random).starveAll()),
+    SLOW_NEWCOMERS(Group.HOST, 2, (round, random) -> new Hardships(round, random).slowNewcomers()),
+    FULL_HEAP(Group.HOST, 3, (round, random) -> new Hardships(round, random).fullHeap()),
+    HALVES(Group.PARTITION, 3, (round, random) -> new Partitions(round, random).halves()),
+    LEADER_ALONE(Group.PARTITION, 3, (round, random) -> new Partitions(round, random).leaderAlone()),
+    ONE_WAY(Group.PARTITION, 2, (round, random) -> new Partitions(round, random).oneWay()),
+    RING(Group.PARTITION, 1, (round, random) -> new Partitions(round, random).ring()),
+    BRIDGE(Group.PARTITION, 1, (round, random) -> new Partitions(round, random).bridge()),
+    DELAY(Group.PARTITION, 1, (round, random) -> new Partitions(round, random).delay()),
+    PLATFORM_DOWN(PlayedPlatform.Trouble.DOWN),
+    PLATFORM_SLOW(PlayedPlatform.Trouble.SLOW),
+    PLATFORM_STALE(PlayedPlatform.Trouble.STALE),
+    LOST_ANSWERS(PlayedPlatform.Trouble.LOST_ANSWERS),
+    DATABASE_DOWN(FaultyDatabase.Trouble.REFUSES),
+    DATABASE_SILENT(FaultyDatabase.Trouble.IS_SILENT),
+    DATABASE_SLOW(FaultyDatabase.Trouble.IS_SLOW),
+    DATABASE_RESETS(FaultyDatabase.Trouble.RESETS),
+    MINORITY_HAS_DATABASE(Group.PARTITION, 3, (round, random) -> new Partitions(round, random).minorityHasDatabase()),
+    FALSE_PROOFS(Group.LIE, 1, (round, random) -> new Partitions(round, random).falseProofs());
+
+    enum Group {
+        SCALE,
+        KILL,
+        PAUSE,
+        /** The application or its machine leaves little for the instance. */
+        HOST,
+        PARTITION,
+        PLATFORM,
+        DATABASE,
+        /** Outside of what is promised, and so never a default. */
+        LIE;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Brings a fault about, and undoes it; returns what it did. */
+    interface Action {
+        String on(Round round, Random random) throws IOException, InterruptedException;
+    }
+
+    private final Group group;
+    private final int weight;
+
+    @SuppressWarnings("ImmutableEnumChecker") // lambdas without state
+    private final Action action;
+
+    ElasticFault(PlayedPlatform.Trouble trouble) {
+        this(Group.PLATFORM, 1, (round, random) -> new Outages(round, random).platform(trouble));
+    }
+
+    ElasticFault(FaultyDatabase.Trouble trouble) {
+        this(Group.DATABASE, 3, (round, random) -> new Outages(round, random).database(trouble));
+    }
+
+    ElasticFault(Group group, int weight, Action action) {
+        this.group = group;
+        this.weight = weight;
+        this.action = action;
+    }
+
+    Group group() {
+        return group;
+    }
+
+    boolean needsRecord() {
+        return group == Group.PLATFORM || group == Group.LIE;
+    }
+
+    boolean needsDatabase() {
+        return group == Group.DATABASE || this == MINORITY_HAS_DATABASE;
+    }
+
+    /** Whether it can keep all of these voters from serving or from renewing the record, while another instance works. */
+    boolean canSilence(int voters) {
+        boolean sparesMajority =
+                voters >= 3 && List.of(PAUSE_LEADER, PAUSE_ANY, LEADER_ALONE).contains(this);
+        return !sparesMajority
+                && List.of(Group.PAUSE, Group.HOST, Group.PARTITION).contains(group);
+    }
+
+    String inflict(Round round, Random random) throws IOException, InterruptedException {
+        if (group != Group.SCALE && group != Group.KILL) {
+            round.casualties().disturbed();
+        }
+        return this + " " + action.on(round, random);
+    }
+
+    @Override
+    public String groupName() {
+        return group.toString();
+    }
+
+    @Override
+    public int weight() {
+        return weight;
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

@@ -1,0 +1,114 @@
+package io.whatnot.node.faults.elastic;
+
+import io.whatnot.core.testing.proxy.FaultyProxy;
+import io.whatnot.core.testing.proxy.Link;
+import io.whatnot.core.testing.proxy.Route;
+import java.io.IOException;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.h2.tools.Server;
+import org.jspecify.annotations.Nullable;
+
+/** A database that each instance reaches through a proxy of its own. Without a URL, it is H2 in this process. */
+final class FaultyDatabase implements AutoCloseable {
+    static final Pattern SERVER = Pattern.compile("//127\\.0\\.0\\.1:([0-9]+)");
+
+    private static final String DATABASE = "database";
+
+    enum Trouble {
+        /** As during a restart. */
+        REFUSES,
+        /** Statements arrive when it is over. */
+        IS_SILENT,
+        IS_SLOW,
+        /** Connections break while statements and answers are on their way. */
+        RESETS
+    }
+
+    private record Spell(Trouble trouble, Predicate<String> hits) {}
+
+    private final FaultyProxy proxy;
+    private final @Nullable Server h2;
+    private final String url;
+    private final int port;
+    private final List<Spell> spells = new CopyOnWriteArrayList<>();
+    private final Random random;
+
+    FaultyDatabase(String given, long seed) throws IOException {
+        random = new Random(seed);
+        try {
+            System.setProperty("h2.bindAddress", "127.0.0.1");
+            h2 = given.isEmpty()
+                    ? Server.createTcpServer("-tcpPort", "0", "-tcpDaemon").start()
+                    : null;
+            String name = "mem:faults" + System.nanoTime();
+            url = h2 == null ? given : "jdbc:h2:tcp://127.0.0.1:" + h2.getPort() + "/" + name + ";NETWORK_TIMEOUT=5000";
+            try (var connection = DriverManager.getConnection(
+                            h2 == null ? url : "jdbc:h2:" + name + ";DB_CLOSE_DELAY=-1", "shop", "test");
+                    var statement = connection.createStatement()) {
+                statement.execute("drop table if exists " + InstanceProcess.TABLE);
+            }
+        } catch (SQLException e) {
+            throw new IOException("the database can't be used: " + e.getMessage(), e);
+        }
+        Matcher server = SERVER.matcher(url);
+        port = server.find() ? Integer.parseInt(server.group(1)) : 0;
+        proxy = new FaultyProxy(seed);
+    }
+
+    /** The URL for the instance at this address. */
+    String urlFor(String address) throws IOException {
+        Route forward = new Route.Forward(address, DATABASE, "127.0.0.1:" + port);
+        String endpoint =
+                proxy.listen("127.0.0.1:0", source -> has(address, Trouble.REFUSES) ? Route.Drop.CLOSE : forward);
+        return SERVER.matcher(url).replaceFirst("//" + endpoint);
+    }
+
+    /** The instances at these addresses meet that trouble. Returns when it is over. */
+    void trouble(Trouble trouble, Predicate<String> addresses, Duration time) throws InterruptedException {
+        Spell spell = new Spell(trouble, addresses);
+        spells.add(spell);
+        proxy.impose(this::adjust);
+        for (long second = 0; second < time.toSeconds(); second++) {
+            TimeUnit.SECONDS.sleep(1);
+            proxy.changeAll((from, to, link) -> {
+                if (trouble == Trouble.RESETS && to.equals(DATABASE) && addresses.test(from) && random.nextBoolean()) {
+                    link.breakConnections();
+                }
+            });
+        }
+        spells.remove(spell);
+        proxy.impose(this::adjust);
+    }
+
+    private boolean has(String address, Trouble trouble) {
+        return spells.stream().anyMatch(spell -> spell.trouble == trouble && spell.hits.test(address));
+    }
+
+    private void adjust(String from, String to, Link link) {
+        String address = to.equals(DATABASE) ? from : to;
+        if (has(address, Trouble.REFUSES)) {
+            link.breakConnections();
+        }
+        if (has(address, Trouble.IS_SILENT)) {
+            link.stall();
+        }
+        link.delay(has(address, Trouble.IS_SLOW) ? 3_000 : has(address, Trouble.RESETS) ? 400 : 0);
+    }
+
+    @Override
+    public void close() {
+        proxy.close();
+        if (h2 != null) {
+            h2.stop();
+        }
+    }
+}
