@@ -90,8 +90,14 @@ public sealed interface Result {
          * For RATE_LIMITED and RECOVERING: when to retry.
          *
          * @param millis the time to wait, in milliseconds
+         * @param handOver true if no limit was reached, but the leader has paused all changes until its successor has the data
          */
-        record RetryAfter(long millis) implements Detail {}
+        record RetryAfter(long millis, boolean handOver) implements Detail {
+            /** For any other reason than a hand-over. */
+            public RetryAfter(long millis) {
+                this(millis, false);
+            }
+        }
     }
 
     /**

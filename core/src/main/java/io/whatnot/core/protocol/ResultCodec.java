@@ -201,7 +201,7 @@ public final class ResultCodec {
         } else if (detail instanceof Detail.Oldest oldest) {
             message.setOldestRevision(oldest.revision().value());
         } else if (detail instanceof Detail.RetryAfter retryAfter) {
-            message.setRetryAfter(retryAfter.millis());
+            message.setRetryAfter(retryAfter.millis()).setHandOver(retryAfter.handOver());
         } else if (!(detail instanceof Detail.Nothing)) {
             throw new AssertionError(detail);
         }
@@ -453,7 +453,7 @@ public final class ResultCodec {
                         new Revision(message.getPresent().getModRevision()));
             case ENDED -> new Detail.Ended(CommonCodec.decode(message.getEnded()));
             case OLDEST_REVISION -> new Detail.Oldest(new Revision(message.getOldestRevision()));
-            case RETRY_AFTER -> new Detail.RetryAfter(message.getRetryAfter());
+            case RETRY_AFTER -> new Detail.RetryAfter(message.getRetryAfter(), message.getHandOver());
             case DETAIL_NOT_SET -> Detail.NONE;
         };
         return new Result.Refused(code, message.getMessage(), detail);

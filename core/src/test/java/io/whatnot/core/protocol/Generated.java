@@ -599,7 +599,7 @@ public final class Generated {
         generate(Detail.Present.class, () -> new Detail.Present(number(), revision()));
         generate(Detail.Ended.class, () -> new Detail.Ended(oneOf(Cause.values())));
         generate(Detail.Oldest.class, () -> new Detail.Oldest(revision()));
-        generate(Detail.RetryAfter.class, () -> new Detail.RetryAfter(number()));
+        generate(Detail.RetryAfter.class, () -> new Detail.RetryAfter(number(), random.nextBoolean()));
     }
 
     private WatchEvent event() {

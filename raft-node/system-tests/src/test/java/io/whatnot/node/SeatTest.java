@@ -13,9 +13,12 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
 import io.whatnot.client.SubtreeCache;
+import io.whatnot.client.WhatnotException;
 import io.whatnot.core.engine.Engine;
 import io.whatnot.core.engine.base.ReplicatedLog.SessionKey;
+import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.model.WatchEvent;
@@ -233,6 +236,21 @@ final class SeatTest {
         one.seat.endSession(session);
         assertThat(held.lost().get()).isEqualTo(LossReason.SESSION_ENDED);
         assertThat(one.seat.hasSession(session)).isFalse();
+    }
+
+    @Test
+    void aRefusalDuringPausedWritesSaysThatItIsAHandOver() throws Exception {
+        Place one = new Place().lead(FIRST);
+        Namespace app = one.connect().namespace("app");
+        app.put("/a", Value.of("opens the session"));
+
+        one.seat.pauseWrites(true);
+
+        assertThatThrownBy(() -> app.lease("/a").waitTimeout(Duration.ZERO).acquire())
+                .isInstanceOfSatisfying(WhatnotException.class, refusal -> {
+                    assertThat(refusal.code()).isEqualTo(ErrorCode.RATE_LIMITED);
+                    assertThat(refusal.detail()).isEqualTo(new Result.Detail.RetryAfter(50, true));
+                });
     }
 
     @Test

@@ -59,6 +59,11 @@ public record Answer(Result result, long timeMillis, boolean notProposed, long c
         return new Answer(new Refused(ErrorCode.RATE_LIMITED, message, new Detail.RetryAfter(millis)), 0, true);
     }
 
+    /** Refuses a change while a leader that is leaving waits for its successor. */
+    public static Answer tryAfterHandOver(String message, long millis) {
+        return new Answer(new Refused(ErrorCode.RATE_LIMITED, message, new Detail.RetryAfter(millis, true)), 0, true);
+    }
+
     /** Refuses a call because access control is configured but has not started yet. */
     public static Answer accessAwaited() {
         return refusedBeforeTheLog(

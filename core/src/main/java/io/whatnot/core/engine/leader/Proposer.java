@@ -115,7 +115,7 @@ public final class Proposer {
         }
         String pause = isPriority ? "" : log.whyPaused();
         if (!pause.isEmpty()) {
-            sink.answer(Answer.tryLater(pause, 50));
+            sink.answer(Answer.tryAfterHandOver(pause, 50));
             return;
         }
         if (!isPriority && !log.hasRoom()) {

@@ -127,10 +127,11 @@ public final class RateLoad implements Load {
             throw new CompletionException(cause);
         }
         if (e.code() == ErrorCode.RATE_LIMITED) {
-            long millis = e.detail() instanceof Result.Detail.RetryAfter after ? after.millis() : 0;
-            // A leader that leaves pauses writes with the same code, and its time has nothing to do with the rates.
-            boolean isPause = millis > 0 && String.valueOf(e.getMessage()).contains("the leader is stopping");
-            client.history().answer(id, isPause ? "not " + e.code() : "limited " + millis);
+            Result.Detail.RetryAfter after =
+                    e.detail() instanceof Result.Detail.RetryAfter given ? given : new Result.Detail.RetryAfter(0);
+            // The time of a hand-over has nothing to do with the rates.
+            boolean isPause = after.handOver() && after.millis() > 0;
+            client.history().answer(id, isPause ? "not " + e.code() : "limited " + after.millis());
         } else if (e.code() == ErrorCode.UNSUPPORTED) {
             // The cluster was founded anew, and does not know yet what its nodes support.
             client.history().answer(id, "not " + e.code());
