@@ -38,6 +38,15 @@ final class Casualties {
         disturbed = true;
     }
 
+    synchronized boolean wasDisturbed() {
+        return disturbed;
+    }
+
+    /** The round has a fault that can silence living voters. */
+    synchronized void votersMayBeRemoved() {
+        votersMin = Math.min(votersMin, VOTERS_KEPT);
+    }
+
     /** Whether the round had only planned changes, and left an instance. */
     synchronized boolean arePlanned() {
         return !disturbed && kills == 0 && votersMin > 0;
@@ -49,7 +58,6 @@ final class Casualties {
      */
     synchronized boolean excuseALoss() {
         int crashes = kills + (disturbed ? leaves : kills > 0 ? timedOutLeaves : 0);
-        int voters = disturbed ? Math.min(VOTERS_KEPT, votersMin) : votersMin;
-        return voters == 0 || 2 * crashes > voters || (2 * crashes == voters && !hasRecord);
+        return votersMin == 0 || 2 * crashes > votersMin || (2 * crashes == votersMin && !hasRecord);
     }
 }

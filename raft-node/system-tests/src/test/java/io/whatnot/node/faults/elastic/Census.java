@@ -47,6 +47,12 @@ record Census(ElasticNetwork network, List<FaultyInstance> instances, Map<Faulty
         return new Census(network, instances, statuses);
     }
 
+    /** Whether each instance has applied this revision. */
+    boolean allHave(long revision) {
+        return statuses.size() == instances.size()
+                && statuses.values().stream().allMatch(status -> status.getRevision() >= revision);
+    }
+
     /** The instances that have one of these roles by their own word. */
     List<FaultyInstance> inRole(String... roles) {
         return statuses.entrySet().stream()

@@ -2,7 +2,6 @@ package io.whatnot.node.faults.elastic;
 
 import io.whatnot.node.faults.FaultKind;
 import java.io.IOException;
-import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 
@@ -97,17 +96,12 @@ enum ElasticFault implements FaultKind {
         return group == Group.DATABASE || this == MINORITY_HAS_DATABASE;
     }
 
-    /** Whether it can keep all of these voters from serving or from renewing the record, while another instance works. */
-    boolean canSilence(int voters) {
-        boolean sparesMajority =
-                voters >= 3 && List.of(PAUSE_LEADER, PAUSE_ANY, LEADER_ALONE).contains(this);
-        return !sparesMajority
-                && List.of(Group.PAUSE, Group.HOST, Group.PARTITION).contains(group);
-    }
-
     String inflict(Round round, Random random) throws IOException, InterruptedException {
         if (group != Group.SCALE && group != Group.KILL) {
             round.casualties().disturbed();
+        }
+        if (group == Group.PAUSE || group == Group.HOST || group == Group.PARTITION) {
+            round.casualties().votersMayBeRemoved();
         }
         return this + " " + action.on(round, random);
     }

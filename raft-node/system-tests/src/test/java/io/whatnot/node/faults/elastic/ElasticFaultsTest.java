@@ -64,6 +64,17 @@ final class ElasticFaultsTest {
     }
 
     @Test
+    void twoCrashesOfFiveExcuseALossOnlyIfOtherVotersMayHaveBeenRemoved() {
+        Casualties casualties = new Casualties(5, true);
+        casualties.killed();
+        casualties.killed();
+        casualties.disturbed();
+        assertThat(casualties.excuseALoss()).isFalse();
+        casualties.votersMayBeRemoved();
+        assertThat(casualties.excuseALoss()).isTrue();
+    }
+
+    @Test
     void withoutARecordHalfOfTheVotersExcuseALoss() {
         Casualties casualties = new Casualties(4, false);
         casualties.killed();

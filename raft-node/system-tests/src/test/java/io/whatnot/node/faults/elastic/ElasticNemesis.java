@@ -1,7 +1,9 @@
 package io.whatnot.node.faults.elastic;
 
+import io.whatnot.client.Consistency;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.WhatnotException;
+import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.Value;
 import io.whatnot.node.faults.FaultKind;
 import io.whatnot.node.faults.checkers.Losses;
@@ -12,6 +14,7 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +33,7 @@ import java.util.function.Consumer;
 
 /**
  * Rounds of faults that overlap, drawn from a seed. After each round a client must soon write again, and the cluster
- * must settle. It must be in the same epoch, unless a majority of the voters may have crashed.
+ * must settle. It must be in the same epoch, unless a majority of the voters may have crashed, or the fence has run out.
  */
 final class ElasticNemesis {
     /** A late proof or {@code trustAfter}, and a takeover without loss; with room for a busy machine. */
@@ -40,6 +43,7 @@ final class ElasticNemesis {
 
     private static final Duration START = Duration.ofMinutes(3);
     private static final Duration SETTLED = Duration.ofSeconds(90);
+    private static final String MARKER = "/marker";
     private static final int OVERLAP_ONE_IN = 4;
     private static final int OFFSET_MILLIS_MAX = 6_000;
     private static final Instant EPOCH_ZERO = Instant.parse("2026-01-01T00:00:00Z");
@@ -90,13 +94,14 @@ final class ElasticNemesis {
                 new Casualties(before.voters().size(), !stage.plan().usesDns());
         Round round = new Round(stage, before, spared(before, drawn), casualties, new ConcurrentHashMap<>());
         say(drawn + " begin; " + before.leader() + " leads " + before.voters() + " of " + before.instances());
+        Value marker = writeMarker(before);
         long began = System.nanoTime();
-        try {
+        try (FenceSampler fence = new FenceSampler(stage)) {
             inflict(drawn, round);
             if (stage.fleet().staying().isEmpty()) {
                 say("starts " + stage.fleet().start());
             }
-            boolean mayLose = casualties.excuseALoss() || fenceMayHaveRunOut(drawn, before, began);
+            boolean mayLose = casualties.excuseALoss() || fence.allowsLoss();
             awaitStarts();
             long healed = System.nanoTime();
             awaitWrite(mayLose ? WRITABLE_AFTER_A_LOSS : WRITABLE);
@@ -106,6 +111,9 @@ final class ElasticNemesis {
             if (!after.era().equals(before.era())) {
                 lost(began, mayLose, "from " + before.era() + " to " + after.era() + " after " + drawn);
             }
+            if (!casualties.wasDisturbed() && !Collections.disjoint(before.voters(), after.instances())) {
+                requireMarker(marker);
+            }
             checkOpenObjects(casualties.arePlanned());
             return after;
         } catch (Stuck e) {
@@ -114,12 +122,34 @@ final class ElasticNemesis {
         }
     }
 
-    /** With a fence, a majority that is silent for its time counts as crashed. An outage of the database alone never does. */
-    private boolean fenceMayHaveRunOut(List<ElasticFault> drawn, Census before, long beganNanos) {
-        int voters = drawn.size() == 1 ? before.voters().size() : 1;
-        return stage.plan().hasFence()
-                && drawn.stream().anyMatch(fault -> fault.canSilence(voters))
-                && millisSince(beganNanos) >= InstanceProcess.FENCE.toMillis() / 2;
+    /** Returns a new value that every voter has. */
+    private Value writeMarker(Census census) throws InterruptedException {
+        Value marker = Value.of(now().toString());
+        long revision;
+        try (NamespaceManager prober = stage.connect("prober")) {
+            revision = prober.namespace("probed").put(MARKER, marker).revision().value();
+        }
+        long began = System.nanoTime();
+        while (!Census.take(stage.network(), census.voters()).allHave(revision)) {
+            if (millisSince(began) > SETTLED.toMillis()) {
+                throw new Stuck("not all of " + census.voters() + " get revision " + revision);
+            }
+            TimeUnit.MILLISECONDS.sleep(100);
+        }
+        return marker;
+    }
+
+    /** A new epoch excuses the loss of the last changes, but not that of a survivor's copy. */
+    private void requireMarker(Value marker) throws InterruptedException {
+        try (NamespaceManager prober = stage.connect("prober")) {
+            Optional<Value> found = prober.namespace("probed")
+                    .get(MARKER, Consistency.LINEARIZABLE)
+                    .map(ElementView::value);
+            if (!found.equals(Optional.of(marker))) {
+                stage.violated()
+                        .accept("I18 one surviving copy is enough", MARKER + " is " + found + ", not " + marker);
+            }
+        }
     }
 
     private List<ElasticFault> draw() {

@@ -1,9 +1,12 @@
 package io.whatnot.node.faults.elastic;
 
+import com.google.protobuf.TextFormat;
 import io.whatnot.core.testing.proxy.FaultyProxy;
 import io.whatnot.core.testing.proxy.Link;
 import io.whatnot.core.testing.proxy.Route;
+import io.whatnot.node.raft.v1.ElasticMessages.StoredRecord;
 import java.io.IOException;
+import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -39,6 +42,7 @@ final class FaultyDatabase implements AutoCloseable {
     private final @Nullable Server h2;
     private final String url;
     private final int port;
+    private final Connection direct;
     private final List<Spell> spells = new CopyOnWriteArrayList<>();
     private final Random random;
 
@@ -51,9 +55,8 @@ final class FaultyDatabase implements AutoCloseable {
                     : null;
             String name = "mem:faults" + System.nanoTime();
             url = h2 == null ? given : "jdbc:h2:tcp://127.0.0.1:" + h2.getPort() + "/" + name + ";NETWORK_TIMEOUT=5000";
-            try (var connection = DriverManager.getConnection(
-                            h2 == null ? url : "jdbc:h2:" + name + ";DB_CLOSE_DELAY=-1", "shop", "test");
-                    var statement = connection.createStatement()) {
+            direct = DriverManager.getConnection(h2 == null ? url : "jdbc:h2:" + name, "shop", "test");
+            try (var statement = direct.createStatement()) {
                 statement.execute("drop table if exists " + InstanceProcess.TABLE);
             }
         } catch (SQLException e) {
@@ -89,6 +92,22 @@ final class FaultyDatabase implements AutoCloseable {
         proxy.impose(this::adjust);
     }
 
+    /** Whether statements of the instance at this address meet no trouble now. */
+    boolean worksFor(String address) {
+        return spells.stream().noneMatch(spell -> spell.hits.test(address));
+    }
+
+    /** The cluster's record, read on a way without faults. */
+    StoredRecord record() throws IOException {
+        try (var statement = direct.createStatement();
+                var row = statement.executeQuery(
+                        "select content from " + InstanceProcess.TABLE + " where name = 'record'")) {
+            return TextFormat.parse(row.next() ? row.getString(1) : "", StoredRecord.class);
+        } catch (SQLException e) {
+            throw new IOException("the record can't be read: " + e.getMessage(), e);
+        }
+    }
+
     private boolean has(String address, Trouble trouble) {
         return spells.stream().anyMatch(spell -> spell.trouble == trouble && spell.hits.test(address));
     }
@@ -105,10 +124,15 @@ final class FaultyDatabase implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         proxy.close();
         if (h2 != null) {
             h2.stop();
+        }
+        try {
+            direct.close();
+        } catch (SQLException e) {
+            throw new IOException(e);
         }
     }
 }

@@ -15,6 +15,7 @@ final class FaultyInstance {
     private final AtomicBoolean doomed = new AtomicBoolean();
     private volatile boolean ready;
     private volatile boolean killed;
+    private volatile boolean paused;
 
     FaultyInstance(String name, String address, NodeProcess process) {
         this.name = name;
@@ -61,8 +62,13 @@ final class FaultyInstance {
         ready = true;
     }
 
+    boolean isPaused() {
+        return paused;
+    }
+
     /** Sends SIGSTOP or SIGCONT, unless another fault has ended the process. */
     void setPaused(boolean paused) throws InterruptedException {
+        this.paused = paused;
         try {
             if (!process.isAlive()) {
                 return;

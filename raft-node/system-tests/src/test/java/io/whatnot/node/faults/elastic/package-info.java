@@ -10,6 +10,9 @@
  * or the cluster id change. Five instances, or all if there are fewer, must vote again. A leave during a pause, a
  * partition or a fault of the platform counts as a crash. With {@code dns}, tokens may fall if all instances end while
  * the epoch is ahead of the clock, so the script then spares a voter.
+ *
+ * <p>With {@code jdbc}, a fence that has run out counts as the crash of a majority; {@code FenceExpiry} has the rule. If a
+ * round only ends and starts instances, and a voter survives, the data from before the round must be there.
  */
 @NullMarked
 package io.whatnot.node.faults.elastic;
