@@ -66,7 +66,7 @@
 
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-client-sdk</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
-    <!-- for scripts/fuzz, which runs the targets of all modules -->
+    <!-- for scripts/checks/fuzz, which runs the targets of all modules -->
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>

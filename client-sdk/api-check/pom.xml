@@ -10,7 +10,7 @@
   <artifactId>whatnot-api-check</artifactId>
   <packaging>pom</packaging>
   <name>Whatnot API check</name>
-  <description>Tests of what all jars show to users, and the program behind scripts/check-api.</description>
+  <description>Tests of what all jars show to users, and the program behind scripts/checks/api.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>

@@ -12,7 +12,7 @@
   <artifactId>whatnot-database-tests</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <name>Whatnot tests with a database</name>
-  <description>Tests with Spring Boot, JPA and PostgreSQL. scripts/check-database runs them; no other build needs their libraries.</description>
+  <description>Tests with Spring Boot, JPA and PostgreSQL. scripts/checks/jpa-caches runs them; no other build needs their libraries.</description>
 
   <dependencies>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-spring-boot-starter</artifactId><version>${project.version}</version><scope>test</scope></dependency>

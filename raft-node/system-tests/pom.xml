@@ -10,7 +10,7 @@
   <artifactId>whatnot-system-tests</artifactId>
   <packaging>pom</packaging>
   <name>Whatnot system tests</name>
-  <description>The tests that start processes or whole clusters, and the programs behind scripts/faults and the scripts/check-*.</description>
+  <description>The tests that start processes or whole clusters, and the programs behind scripts/faults and the scripts/checks.</description>
 
   <properties>
     <!-- More than there are cores, because tests of clusters wait half of the time. -->
@@ -32,7 +32,7 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier><scope>test</scope></dependency>
 
-    <!-- For Peers.jdbc. scripts/check-jdbc runs the tests with the databases that need a server. -->
+    <!-- For Peers.jdbc. scripts/checks/jdbc-peers runs the tests with the databases that need a server. -->
     <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>7.1.0</version><scope>test</scope></dependency>
     <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><scope>test</scope></dependency>
     <dependency>

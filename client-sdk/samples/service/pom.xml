@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A Spring Boot service whose instances are the cluster. scripts/check-elastic runs it in Kubernetes, with the artifacts that
+<!-- A Spring Boot service whose instances are the cluster. scripts/checks/elastic runs it in Kubernetes, with the artifacts that
      "./mvnw install" installed. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>

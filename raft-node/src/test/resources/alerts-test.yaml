@@ -1,4 +1,4 @@
-# Tests of conf/monitoring/alerts.yaml; scripts/check-alerts runs them.
+# Tests of conf/monitoring/alerts.yaml; scripts/checks/alerts runs them.
 rule_files: [../../../../conf/monitoring/alerts.yaml]
 evaluation_interval: 15s
 

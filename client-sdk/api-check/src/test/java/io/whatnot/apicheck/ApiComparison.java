@@ -21,7 +21,7 @@ import javassist.CtClass;
 import javassist.CtMethod;
 import javassist.Modifier;
 
-/** The program behind scripts/check-api: lists the changes that break programs of a release, at link time or at compile time. */
+/** The program behind scripts/checks/api: lists the changes that break programs of a release, at link time or at compile time. */
 final class ApiComparison {
     private final Surface release;
     private final Surface today;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@code scripts/common.sh} builds and starts, in a copy of the project whose Maven only makes empty jars. */
+/** What {@code scripts/lib/common.sh} builds and starts, in a copy of the project whose Maven only makes empty jars. */
 @Timeout(120)
 final class LauncherTest {
     private static final String MAVEN = """
@@ -38,7 +38,7 @@ final class LauncherTest {
     @BeforeEach
     void copyTheScripts(@TempDir Path home) throws IOException {
         root = home.toRealPath().resolve("my projects");
-        for (String folder : List.of("scripts", "conf/package/bin")) {
+        for (String folder : List.of("scripts", "scripts/lib", "conf/package/bin")) {
             Files.createDirectories(root.resolve(folder));
             try (Stream<Path> scripts = Files.list(Path.of("..", "..").resolve(folder))) {
                 for (Path script : scripts.toList()) {
@@ -199,7 +199,7 @@ final class LauncherTest {
         Path java =
                 write("my java/bin/java", "#!/bin/sh\necho 'java.specification.version = 17'\nprintf '%s\\n' \"$@\"");
         assertThat(java.toFile().setExecutable(true)).isTrue();
-        return "export JAVA_HOME=\"$PWD/my java\"; . scripts/common.sh; ";
+        return "export JAVA_HOME=\"$PWD/my java\"; . scripts/lib/common.sh; ";
     }
 
     private Path write(String name, String lines) throws IOException {
@@ -226,10 +226,10 @@ final class LauncherTest {
         return Files.readAllLines(root.resolve("builds")).size();
     }
 
-    /** What these commands print, after {@code scripts/common.sh}. */
+    /** What these commands print, after {@code scripts/lib/common.sh}. */
     private String run(String commands) throws Exception {
         Path output = root.resolve("output");
-        ProcessBuilder builder = new ProcessBuilder("bash", "-c", ". scripts/common.sh; " + commands)
+        ProcessBuilder builder = new ProcessBuilder("bash", "-c", ". scripts/lib/common.sh; " + commands)
                 .directory(root.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());

@@ -8,7 +8,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The PostgreSQL that scripts/check-database has started. */
+/** The PostgreSQL that scripts/checks/jpa-caches has started. */
 final class Database {
     static final String URL =
             "jdbc:postgresql://127.0.0.1:" + Integer.getInteger("database.port") + "/postgres?user=shop";

@@ -5,7 +5,7 @@ import io.whatnot.core.testing.TestSize;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/** The world of cached leases; {@code scripts/simulate --caching} runs more of it. */
+/** The world of cached leases; {@code scripts/checks/simulate --caching} runs more of it. */
 final class CachingSimulationTest {
     private static final int SEEDS = TestSize.of("simulation.caching", 1, 50);
 

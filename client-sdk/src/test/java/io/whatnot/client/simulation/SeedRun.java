@@ -101,6 +101,6 @@ record SeedRun(long seed, Outcome outcome, Optional<String> failure) {
     }
 
     private static String command(long seed, String options) {
-        return "scripts/simulate --seed " + seed + " --seeds 1 " + options;
+        return "scripts/checks/simulate --seed " + seed + " --seeds 1 " + options;
     }
 }

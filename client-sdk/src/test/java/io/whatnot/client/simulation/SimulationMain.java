@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
-/** Runs seeds, as many at once as there are processors; see {@code scripts/simulate}. */
+/** Runs seeds, as many at once as there are processors; see {@code scripts/checks/simulate}. */
 final class SimulationMain {
     /** In so many seeds of the caching world, all that it counts must happen. */
     private static final int SEEDS_THAT_SEE_ALL = 100;

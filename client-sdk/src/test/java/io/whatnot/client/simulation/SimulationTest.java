@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/** Everything above Raft, on one thread, under faults: {@code scripts/simulate} runs more of it. */
+/** Everything above Raft, on one thread, under faults: {@code scripts/checks/simulate} runs more of it. */
 final class SimulationTest {
     private static final int SEEDS = TestSize.of("simulation.seeds", 2, 20);
     private static final int SEEDS_IN_ANOTHER_JVM = Math.min(SEEDS, TestSize.of("simulation.again", 1, 20));

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.DynamicTest;
 
 /**
  * The short fuzzing of every build: all seeds as they are, then {@code -Dfuzz.inputs} altered ones for each target,
- * drawn from {@code -Dfuzz.seed}. It is not guided by what code it reaches; scripts/fuzz, for long, is.
+ * drawn from {@code -Dfuzz.seed}. It is not guided by what code it reaches; scripts/checks/fuzz, for long, is.
  */
 public final class Fuzzer {
     private Fuzzer() {}

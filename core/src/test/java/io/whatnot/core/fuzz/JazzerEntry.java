@@ -2,7 +2,7 @@ package io.whatnot.core.fuzz;
 
 /**
  * Where Jazzer comes in: it calls {@link #fuzzerTestOneInput} with what it makes up, guided by the branches it sees taken.
- * The target is named by {@code -Dfuzz.target}; scripts/fuzz does all that.
+ * The target is named by {@code -Dfuzz.target}; scripts/checks/fuzz does all that.
  */
 public final class JazzerEntry {
     private static final FuzzTarget TARGET = target(System.getProperty("fuzz.target", ""));

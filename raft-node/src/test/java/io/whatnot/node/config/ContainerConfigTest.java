@@ -73,7 +73,7 @@ final class ContainerConfigTest {
         }
     }
 
-    /** scripts/check-kubernetes shows what these settings do. */
+    /** scripts/checks/kubernetes shows what these settings do. */
     @Test
     void anUpdateStopsPodsOnlyByEvictionsAndAllPodsStartAtOnce() throws IOException {
         for (String file : List.of(PLAIN, SECURE)) {

@@ -37,8 +37,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class DocumentedCommandsTest {
     private static final Path ROOT = Path.of("..", "..");
     private static final Pattern IN_BACKTICKS =
-            Pattern.compile("`((?:whatnot|scripts/[\\w-]+|\\./mvnw|docker|member|admin)(?:\\s[^`]*)?)`");
-    private static final Pattern ON_A_LINE = Pattern.compile("(?m)^ *((?:scripts/[\\w-]+|\\./mvnw|docker) .*)$");
+            Pattern.compile("`((?:whatnot|scripts/(?:checks/)?[\\w-]+|\\./mvnw|docker|member|admin)(?:\\s[^`]*)?)`");
+    private static final Pattern ON_A_LINE =
+            Pattern.compile("(?m)^ *((?:scripts/(?:checks/)?[\\w-]+|\\./mvnw|docker) .*)$");
 
     /** Programs that this test doesn't run, and why. A new one has to be run here or named here. */
     private static final Map<String, String> NOT_RUN = Map.ofEntries(
@@ -46,33 +47,33 @@ final class DocumentedCommandsTest {
             Map.entry("docker", "needs a container engine; the build checks the image where there is one"),
             Map.entry("scripts/catch-up", "runs for minutes"),
             Map.entry("scripts/certs", "is whatnot certs, which AccessCommandsTest runs"),
-            Map.entry("scripts/check-alerts", "needs promtool"),
-            Map.entry("scripts/check-api", "builds the jars of a release; CI runs it"),
-            Map.entry("scripts/check-apiserver", "needs the programs of Kubernetes"),
-            Map.entry("scripts/check-database", "needs PostgreSQL; CI runs a part of it"),
-            Map.entry("scripts/check-jdbc", "needs PostgreSQL and MariaDB; CI runs it"),
-            Map.entry("scripts/check-dns", "runs for minutes"),
-            Map.entry("scripts/check-elastic", "runs for minutes"),
-            Map.entry("scripts/check-etcd", "needs a real etcd"),
-            Map.entry("scripts/check-etcd-clients", "needs the clients of etcd"),
-            Map.entry("scripts/check-kubernetes", "needs the programs of Kubernetes"),
-            Map.entry("scripts/check-tutorial", "builds a project of its own; CI runs it"),
+            Map.entry("scripts/checks/alerts", "needs promtool"),
+            Map.entry("scripts/checks/api", "builds the jars of a release; CI runs it"),
+            Map.entry("scripts/checks/apiserver", "needs the programs of Kubernetes"),
+            Map.entry("scripts/checks/jpa-caches", "needs PostgreSQL; CI runs a part of it"),
+            Map.entry("scripts/checks/jdbc-peers", "needs PostgreSQL and MariaDB; CI runs it"),
+            Map.entry("scripts/checks/dns", "runs for minutes"),
+            Map.entry("scripts/checks/elastic", "runs for minutes"),
+            Map.entry("scripts/checks/etcd", "needs a real etcd"),
+            Map.entry("scripts/checks/etcd-clients", "needs the clients of etcd"),
+            Map.entry("scripts/checks/kubernetes", "needs the programs of Kubernetes"),
+            Map.entry("scripts/checks/tutorial", "builds a project of its own; CI runs it"),
             Map.entry("scripts/cluster", "ClusterScriptTest runs each of its commands"),
             Map.entry("scripts/compare", "runs for minutes"),
             Map.entry("scripts/compare-etcd", "runs for minutes"),
-            Map.entry("scripts/compatibility", "builds the releases, and runs for minutes; CI runs it"),
+            Map.entry("scripts/checks/compatibility", "builds the releases, and runs for minutes; CI runs it"),
             Map.entry("scripts/demo", "builds the project, and starts a cluster of its own"),
             Map.entry("scripts/faults", "runs for minutes"),
-            Map.entry("scripts/fuzz", "runs for minutes"),
+            Map.entry("scripts/checks/fuzz", "runs for minutes"),
             Map.entry("scripts/javadoc", "runs Maven"),
             Map.entry("scripts/lint", "downloads its linters; CI runs it"),
             Map.entry("scripts/footprint", "runs for minutes"),
             Map.entry("scripts/microbench", "runs for minutes"),
-            Map.entry("scripts/mutants", "runs for minutes"),
+            Map.entry("scripts/checks/mutants", "runs for minutes"),
             Map.entry("scripts/quickstart", "CI runs it"),
-            Map.entry("scripts/simulate", "runs for minutes; CI runs it"),
+            Map.entry("scripts/checks/simulate", "runs for minutes; CI runs it"),
             Map.entry("scripts/site", "downloads a generator, and makes the site of docs/"),
-            Map.entry("scripts/soak", "runs for hours"),
+            Map.entry("scripts/checks/soak", "runs for hours"),
             Map.entry("scripts/test", "builds, and runs a test"),
             Map.entry("scripts/thorough", "runs all tests at full size"),
             Map.entry("source", "is for an interactive shell; CommandsTest has what it reads"));
@@ -80,7 +81,7 @@ final class DocumentedCommandsTest {
     /** Commands of {@code whatnot} that are parsed and not carried out, and why. */
     private static final Map<String, String> ONLY_PARSED = Map.of(
             "member", "changes the cluster; MembershipClusterTest and ClusterScriptTest do that",
-            "copy-etcd", "needs an etcd; scripts/check-etcd-clients has it",
+            "copy-etcd", "needs an etcd; scripts/checks/etcd-clients has it",
             "found", "needs an elastic instance; FoundCallsTest has it",
             "user", "needs access control; AccessCommandsTest has it",
             "role", "needs access control; AccessCommandsTest has it",
@@ -239,7 +240,7 @@ final class DocumentedCommandsTest {
         }
         // The quickstart's are run by a test of their own.
         commands.removeIf(command -> command.startsWith("scripts/whatnot -n index "));
-        // These need etcdctl. scripts/check-etcd-clients has them.
+        // These need etcdctl. scripts/checks/etcd-clients has them.
         commands.removeIf(command -> command.startsWith("scripts/whatnot -n etcd "));
         return commands;
     }

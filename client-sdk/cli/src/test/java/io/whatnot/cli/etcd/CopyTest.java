@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The copy between two stores in memory. scripts/check-etcd-clients has it with a real etcd. */
+/** The copy between two stores in memory. scripts/checks/etcd-clients has it with a real etcd. */
 final class CopyTest {
     private final MemoryStore source = new MemoryStore();
     private final MemoryStore target = new MemoryStore();

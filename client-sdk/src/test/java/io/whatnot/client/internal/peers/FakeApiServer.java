@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Gives prepared answers for the namespace "prod". scripts/check-kubernetes checks the same against a real server. */
+/** Gives prepared answers for the namespace "prod". scripts/checks/kubernetes checks the same against a real server. */
 final class FakeApiServer implements AutoCloseable {
     record Request(String line, String query, String authorization, String body) {}
 

@@ -11,7 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What can be known of the bugs to be planted without planting them; {@code scripts/mutants} does that. */
+/** What can be known of the bugs to be planted without planting them; {@code scripts/checks/mutants} does that. */
 class MutantsTest {
     private static final Set<String> INVARIANTS = Set.of(
             "I1", "I2", "I3", "I4", "I5", "I6", "I7", "I8", "I9", "I10", "I11", "I12", "I13", "I14", "I15", "I16",

@@ -52,7 +52,8 @@ record Jars(String name, Path checkout) {
                     .filter(file -> file.endsWith(".jar") && !file.matches(".*-(sources|javadoc|tests)\\.jar"))
                     .collect(Collectors.joining(File.pathSeparator));
         } catch (IOException e) {
-            throw new UncheckedIOException(whole + " has no jars. Run scripts/compatibility, which builds them", e);
+            throw new UncheckedIOException(
+                    whole + " has no jars. Run scripts/checks/compatibility, which builds them", e);
         }
     }
 

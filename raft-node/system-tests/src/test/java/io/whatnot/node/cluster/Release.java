@@ -9,12 +9,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A release that today's code must stay compatible with. scripts/releases.sh has the list. */
+/** A release that today's code must stay compatible with. scripts/lib/releases.sh has the list. */
 record Release(String commit) {
     /** Has a folder for each release, and the script and program that all releases share. */
     static final Path RESOURCES = Path.of("src/test/resources/releases").toAbsolutePath();
 
-    private static final Path LIST = Path.of("../../scripts/releases.sh");
+    private static final Path LIST = Path.of("../../scripts/lib/releases.sh");
 
     /** All releases, oldest first. */
     static List<Release> all() {
@@ -56,7 +56,7 @@ record Release(String commit) {
         return fromLevelTwelve().contains(this);
     }
 
-    /** The jars of this release. scripts/compatibility builds them. */
+    /** The jars of this release. scripts/checks/compatibility builds them. */
     Jars jars() {
         String folder = System.getenv().getOrDefault("WHATNOT_RELEASES_DIR", "../../target/releases");
         return new Jars(commit, Path.of(folder, commit));

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * Writes the test resources of a release with the release's own jars: data folders, reports, an export, backups, the record of an
- * elastic cluster, and the output of its program and script. {@code scripts/compatibility --record COMMIT} runs it.
+ * elastic cluster, and the output of its program and script. {@code scripts/checks/compatibility --record COMMIT} runs it.
  */
 final class ReleaseRecorder {
     private final Release release;

@@ -24,14 +24,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Checks {@code Peers.kubernetes} against the API server of scripts/check-kubernetes, with the sample's role. It is the
- * kubelet too, by the functions of scripts/kubernetes.sh. Each step leaves its pods to the next.
+ * Checks {@code Peers.kubernetes} against the API server of scripts/checks/kubernetes, with the sample's role. It is the
+ * kubelet too, by the functions of scripts/lib/kubernetes.sh. Each step leaves its pods to the next.
  */
 public final class KubernetesCheck {
     private static final int RIVALS = 20;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-    private final Path work = Path.of(Objects.requireNonNull(System.getenv("work"), "run scripts/check-kubernetes"));
+    private final Path work = Path.of(Objects.requireNonNull(System.getenv("work"), "run scripts/checks/kubernetes"));
 
     private KubernetesCheck() {}
 
@@ -200,7 +200,9 @@ public final class KubernetesCheck {
 
     private static void shell(String commands) throws IOException, InterruptedException {
         Process shell = new ProcessBuilder(
-                        "bash", "-c", ". \"$root/scripts/common.sh\"; . \"$root/scripts/kubernetes.sh\"; " + commands)
+                        "bash",
+                        "-c",
+                        ". \"$root/scripts/lib/common.sh\"; . \"$root/scripts/lib/kubernetes.sh\"; " + commands)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();

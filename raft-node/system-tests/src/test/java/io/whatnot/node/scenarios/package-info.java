@@ -1,4 +1,4 @@
-/** The programs that scripts/check-dns, scripts/check-elastic and scripts/check-kubernetes run. They use only the public API. */
+/** The programs that scripts/checks/dns, scripts/checks/elastic and scripts/checks/kubernetes run. They use only the public API. */
 @NullMarked
 package io.whatnot.node.scenarios;
 

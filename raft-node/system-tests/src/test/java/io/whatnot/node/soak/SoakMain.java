@@ -7,10 +7,10 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** {@code scripts/soak}. The exit code is 1 if something grows or stops working, and 2 for wrong arguments. */
+/** {@code scripts/checks/soak}. The exit code is 1 if something grows or stops working, and 2 for wrong arguments. */
 public final class SoakMain {
     private static final String USAGE =
-            "scripts/soak [elastic|servers] [--seconds N], in this order and with a whole number";
+            "scripts/checks/soak [elastic|servers] [--seconds N], in this order and with a whole number";
     private static final long SAMPLE_SECONDS = 20;
     private static final long SECONDS_MIN = 120;
 

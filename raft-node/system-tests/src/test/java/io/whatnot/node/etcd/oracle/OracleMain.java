@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
-/** The program of {@code scripts/check-etcd}. The exit code is 1 at the first difference. */
+/** The program of {@code scripts/checks/etcd}. The exit code is 1 at the first difference. */
 final class OracleMain {
     private static final long REQUESTS_BETWEEN_REPORTS = 50_000;
 

@@ -1,5 +1,5 @@
 /**
- * {@code scripts/check-etcd}: sends the same generated requests to a real etcd and to Whatnot, and compares answers, error
+ * {@code scripts/checks/etcd}: sends the same generated requests to a real etcd and to Whatnot, and compares answers, error
  * texts and events. {@link io.whatnot.node.etcd.oracle.AllowedDifferences} has all that may differ.
  */
 @NullMarked

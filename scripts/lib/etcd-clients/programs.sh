@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Finds, installs or fetches the programs that scripts/check-etcd-clients needs.
+# Finds, installs or fetches the programs that scripts/checks/etcd-clients needs.
 : "${root:?}" "${scenarios:?}"
 
 python=/usr/bin/python3 # Debian's packages are only for Debian's Python

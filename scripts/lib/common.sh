@@ -1,7 +1,7 @@
 # Common functions of the scripts: folders, the build, and how to start Java.
 set -euo pipefail
 
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd -P)
 # Everything a local cluster keeps is below this one folder.
 cluster_dir=${WHATNOT_CLUSTER_DIR:-$root/target/cluster}
 # If there is none, the scripts find the cluster that the quickstart has left running.
