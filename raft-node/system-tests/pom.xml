@@ -71,6 +71,10 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- H2 reads this once, so a test can't set it. -->
+          <systemPropertyVariables><h2.bindAddress>127.0.0.1</h2.bindAddress></systemPropertyVariables>
+        </configuration>
         <executions>
           <execution><id>default-test</id><phase>test</phase><goals><goal>test</goal></goals></execution>
         </executions>

@@ -3,7 +3,7 @@
 : "${root:?source common.sh first}"
 
 # The commits of all releases, oldest first. The tests read this line too.
-releases=(a6569e89 0aa40749 344ed58d)
+releases=(a6569e89 0aa40749 344ed58d 565fbcc1)
 # shellcheck disable=SC2034 # for the scripts that source this file
 latest_release=${releases[${#releases[@]} - 1]}
 
@@ -21,10 +21,10 @@ built_release() {
   echo "$parent/$1"
 }
 
-# Builds the releases that are missing, side by side.
-build_all_releases() {
+# build_releases COMMIT...: builds those that are missing, side by side.
+build_releases() {
   local commit build builds=() failed=0
-  for commit in "${releases[@]}"; do
+  for commit; do
     built_release "$commit" >/dev/null &
     builds+=($!)
   done

@@ -21,6 +21,11 @@ public final class Service {
     private final CoherentCache<Integer, String> cache;
     private int loads;
 
+    /** The commands of a service for a later release. */
+    interface Command {
+        Object obey(CoherentCache<Integer, String> cache, String[] words) throws Exception;
+    }
+
     private Service(NamespaceManager whatnot, Path folder) throws IOException {
         this.whatnot = whatnot;
         this.shop = whatnot.namespace("shop");
@@ -30,20 +35,30 @@ public final class Service {
 
     public static void main(String[] arguments) throws Exception {
         Path folder = Path.of(arguments[2]);
-        NamespaceManager.Builder builder = NamespaceManager.builder()
-                .name("service")
-                .sessionTtl(Duration.ofSeconds(Long.parseLong(arguments[3])))
-                .cachedLeases(5_000, Duration.ofHours(1))
-                .requestTimeout(Duration.ofMinutes(2));
+        NamespaceManager.Builder builder = builder(arguments[3]);
         NamespaceManager whatnot = arguments[0].equals("elastic")
                 ? builder.cluster("shop").withPeers(new Named(new FolderPeers(folder, arguments[1]))).build()
                 : builder.connect(arguments[1]);
+        serve(whatnot, folder, (cache, words) -> {
+            throw new IllegalArgumentException(words[0]);
+        });
+    }
+
+    static NamespaceManager.Builder builder(String ttlSeconds) {
+        return NamespaceManager.builder()
+                .name("service")
+                .sessionTtl(Duration.ofSeconds(Long.parseLong(ttlSeconds)))
+                .cachedLeases(5_000, Duration.ofHours(1))
+                .requestTimeout(Duration.ofMinutes(2));
+    }
+
+    static void serve(NamespaceManager whatnot, Path folder, Command more) throws Exception {
         Runtime.getRuntime().addShutdownHook(new Thread(whatnot::close));
         Service service = new Service(whatnot, folder);
         BufferedReader lines = new BufferedReader(new InputStreamReader(System.in));
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             try {
-                System.out.println("= " + service.obey(line.split(" ")));
+                System.out.println("= " + service.obey(line.split(" "), more));
             } catch (RuntimeException e) {
                 System.out.println("= failed: " + e);
             }
@@ -51,7 +66,7 @@ public final class Service {
         Runtime.getRuntime().halt(3);
     }
 
-    private Object obey(String[] words) throws Exception {
+    private Object obey(String[] words, Command more) throws Exception {
         switch (words[0]) {
             case "count":
                 try (LeaseContext use = shop.lease("/count").cached().acquire()) {
@@ -82,7 +97,7 @@ public final class Service {
                 NodeStatus own = whatnot.nodes().get(0);
                 return own.clusterId() + " " + own.role();
             default:
-                throw new IllegalArgumentException(words[0]);
+                return more.obey(cache, words);
         }
     }
 

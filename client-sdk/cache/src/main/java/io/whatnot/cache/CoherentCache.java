@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface CoherentCache<K, V extends @Nullable Object> {
     /**
-     * Begins to build a cache. It uses the paths below {@code PATH/coherent-cache}, and needs the rights READ, WRITE, DELETE and LOCK
+     * Begins to build a cache. It uses the paths below {@code PATH/coherent-cache}, and needs the rights READ, WRITE, DELETE, LOCK and WATCH
      * there. Its writes wait for any lease on a prefix of these paths, also for one of the calling thread.
      */
     static Builder<Object> in(Namespace namespace, String path) {

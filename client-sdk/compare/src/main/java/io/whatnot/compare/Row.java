@@ -38,9 +38,8 @@ enum Row {
     EVENT("µs until a watcher on a follower has an event, p50 (lower is better)", 1, WHATNOT, ETCD, ZOOKEEPER),
     DELIVERIES("deliveries to 1,000 watchers per second", 16, WHATNOT, ETCD, ZOOKEEPER),
     CACHE_HITS("hits per second in a cache with a million entries", 1, WHATNOT, CAFFEINE),
-    ONE_CACHE("hits per second in a cache with 100,000 entries", 1, List.of(WHATNOT)),
-    /** The last release can't keep the leases of so many caches, and would not finish. */
-    MANY_CACHES("the same in 100 caches with 1,000 entries each", 1, List.of(WHATNOT)),
+    ONE_CACHE("hits per second in a cache with 100,000 entries", 1, WHATNOT),
+    MANY_CACHES("the same in 100 caches with 1,000 entries each", 1, WHATNOT),
     CACHEABLE("hits of a `@Cacheable` method per second, with 1,000 entries", 1, WHATNOT, REDIS, REDISSON, CAFFEINE),
     UPDATE("µs for an `update` with 10 readers, p50 (lower is better)", 1, WHATNOT),
     LOCK_TIME("µs for a plain lock and release, p50 (lower is better)", 1, WHATNOT);
@@ -57,18 +56,11 @@ enum Row {
     }
 
     Row(String title, int workers, Contender... contenders) {
-        this(
-                title,
-                workers,
-                Stream.of(contenders)
-                        .flatMap(each -> each == WHATNOT ? Stream.of(WHATNOT, Contender.RELEASE) : Stream.of(each))
-                        .toList());
-    }
-
-    Row(String title, int workers, List<Contender> contenders) {
         this.title = title;
         this.workers = workers;
-        this.contenders = contenders;
+        this.contenders = Stream.of(contenders)
+                .flatMap(each -> each == WHATNOT ? Stream.of(WHATNOT, Contender.RELEASE) : Stream.of(each))
+                .toList();
     }
 
     /** A load before the rounds, for rows with code that no earlier row has run. Without it they measure Java's compiler. */

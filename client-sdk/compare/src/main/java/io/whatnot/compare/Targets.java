@@ -91,8 +91,8 @@ final class Targets {
                     "the last release",
                     ours(Row.FIRST_LOCKS),
                     new Cell(Row.FIRST_LOCKS, Contender.RELEASE),
-                    2,
-                    4),
+                    1,
+                    2),
             plain("the time of an event", Row.EVENT, 0.8, 0.5));
 
     private Targets() {}

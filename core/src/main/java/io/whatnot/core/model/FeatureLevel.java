@@ -59,7 +59,7 @@ public final class FeatureLevel {
      */
     public static final int TWELFTH = 12;
 
-    /** The level of all changes since the latest release. Permissions for the beginning of a name: {@link Permission#startsWith}. */
+    /** Permissions for the beginning of a name: {@link Permission#startsWith}. */
     public static final int THIRTEENTH = 13;
 
     /** The newest level that this version supports. */

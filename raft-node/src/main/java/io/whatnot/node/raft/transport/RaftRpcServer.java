@@ -358,8 +358,8 @@ public final class RaftRpcServer implements RpcServer {
                 return;
             }
             if (mayBeFirstRelease && isOfLeaderOrCandidate(request)) {
-                // The latest release sends heartbeats and votes on their own lane; the first release never opens it.
-                // A leader of the latest release that is refused here tries again after its first heartbeat.
+                // Later releases send heartbeats and votes on their own lane; the first release never opens it.
+                // A leader of a later release that is refused here tries again after its first heartbeat.
                 if (!streams.containsKey(RaftStream.VOTE_LANE + " of " + remote)) {
                     fail(
                             StreamFailure.Kind.REFUSED,

@@ -3,8 +3,10 @@ package io.whatnot.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.TextFormat;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Revision;
+import io.whatnot.node.raft.v1.ElasticMessages.StoredRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,6 +28,8 @@ final class ElasticUpgradeTest {
     private static final ConditionFactory SOON =
             await().atMost(Duration.ofMinutes(3)).pollInSameThread();
 
+    private static final Duration SESSION_TTL = Duration.ofMinutes(2);
+
     /** Enough for several rows in each stripe. */
     private static final int ROWS = 1_500;
 
@@ -33,10 +38,21 @@ final class ElasticUpgradeTest {
 
     private final List<ServiceProcess> running = new ArrayList<>();
     private final StringBuilder values = new StringBuilder();
+    private final Jars released = Release.latest().jars();
+    private Launcher launcher;
     private Path classes;
     private int written;
     private long count;
     private long token;
+
+    private interface Launcher {
+        ServiceProcess launch(Jars jars, Duration sessionTtl) throws IOException;
+    }
+
+    @BeforeEach
+    void compile() throws IOException {
+        classes = new UserPrograms(Release.latest(), folder).compileService();
+    }
 
     @AfterEach
     void killAll() {
@@ -45,14 +61,47 @@ final class ElasticUpgradeTest {
 
     @Test
     void dataTokensAndCachesStayRightThroughTheUpdateAndTheWayBack() throws IOException {
-        Jars released = Release.latest().jars();
-        classes = new UserPrograms(Release.latest(), folder).compileService();
+        launcher = (jars, ttl) -> ServiceProcess.elastic(jars, classes, folder, ttl);
+        beginUpdate();
+        finishUpdate();
+    }
+
+    @Test
+    void bothVersionsShareTheTableOfPeersTheFenceAndTheWritersOfACache() throws Exception {
+        try (PeersDatabase database = new PeersDatabase()) {
+            launcher = (jars, ttl) -> ServiceProcess.withDatabase(jars, classes, database, folder, ttl);
+            beginUpdate();
+            String secret = database.content("secret");
+
+            database.stop();
+            awaitHealth(false); // the fence has closed
+            database.restart();
+            awaitHealth(true);
+            check();
+
+            killWriterAfterItsCommit(released);
+            killWriterAfterItsCommit(Jars.TODAY);
+            finishUpdate();
+
+            assertThat(database.content("secret")).isNotEmpty().isEqualTo(secret);
+            assertThat(TextFormat.parse(database.content("record"), StoredRecord.class)
+                            .getVotersList())
+                    .isNotEmpty()
+                    .allMatch(voter -> voter.getFenceMillis() == 12_000);
+        }
+    }
+
+    /** Leaves two old instances and a new one. */
+    private void beginUpdate() throws IOException {
         start(released);
         start(released);
         start(released);
         check();
 
         replaceOldest(Jars.TODAY); // the leader leaves, and the majority is old
+    }
+
+    private void finishUpdate() throws IOException {
         replaceOldest(Jars.TODAY);
         replaceOldest(released); // the way back
         replaceOldest(Jars.TODAY);
@@ -60,13 +109,29 @@ final class ElasticUpgradeTest {
         replaceOldest(Jars.TODAY);
 
         running.get(0).ask("level " + FeatureLevel.NEWEST);
-        running.add(
-                ServiceProcess.elastic(released, classes, folder, Duration.ofMinutes(2))); // too old to get the data
+        running.add(launcher.launch(released, SESSION_TTL)); // a plain client, if it lacks that level
         check();
     }
 
+    private void awaitHealth(boolean isHealthy) {
+        for (ServiceProcess instance : running) {
+            SOON.untilAsserted(() -> assertThat(instance.ask("healthy")).containsExactly(Boolean.toString(isHealthy)));
+        }
+    }
+
+    private void killWriterAfterItsCommit(Jars jars) throws IOException {
+        try (ServiceProcess writer = launcher.launch(jars, Duration.ofSeconds(10))) {
+            writer.ask("count");
+            writer.ask("commit " + written + " " + written + ",");
+            values.append(written++).append(',');
+        }
+        for (ServiceProcess reader : running) {
+            SOON.untilAsserted(() -> assertThat(loadsOfAll(reader)).isZero());
+        }
+    }
+
     private void start(Jars jars) throws IOException {
-        ServiceProcess instance = ServiceProcess.elastic(jars, classes, folder, Duration.ofMinutes(2));
+        ServiceProcess instance = launcher.launch(jars, SESSION_TTL);
         running.add(instance);
         SOON.untilAsserted(
                 () -> assertThat(String.join(" ", instance.ask("voters"))).contains(instance.endpoint));

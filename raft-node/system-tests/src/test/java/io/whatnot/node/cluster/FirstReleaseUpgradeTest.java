@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of the first release can't be upgraded node by node. Today's node says so, and the way that it names works. */
 @Tag("releases")
+@Tag("thorough")
 @Timeout(900)
 final class FirstReleaseUpgradeTest {
     @Test

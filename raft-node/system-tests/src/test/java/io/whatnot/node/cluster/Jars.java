@@ -26,18 +26,22 @@ record Jars(String name, Path checkout) {
         return classPath("client-sdk/cli");
     }
 
-    /** What an application with an elastic instance and a coherent cache has. It brings its own Caffeine. */
+    /** What an application with an elastic instance and a coherent cache has. It brings its own Caffeine and H2. */
     String serviceClassPath() {
-        String caffeine = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .filter(jar -> jar.contains("caffeine"))
-                .findFirst()
-                .orElseThrow();
         return String.join(
                 File.pathSeparator,
                 classPath("raft-node"),
                 clientClassPath(),
                 jarsIn("client-sdk/cache/target"),
-                caffeine);
+                library("caffeine"),
+                library("h2database"));
+    }
+
+    private static String library(String name) {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .filter(jar -> jar.contains(name))
+                .findFirst()
+                .orElseThrow();
     }
 
     private String classPath(String module) {

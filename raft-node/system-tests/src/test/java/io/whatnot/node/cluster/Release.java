@@ -56,6 +56,25 @@ record Release(String commit) {
         return fromLevelTwelve().contains(this);
     }
 
+    /** The releases that have a table of peers, a fence, and the writers of caches. */
+    static List<Release> fromLevelThirteen() {
+        return all().stream().skip(3).toList();
+    }
+
+    boolean hasLevelThirteen() {
+        return fromLevelThirteen().contains(this);
+    }
+
+    /** The releases whose jars this run uses: the latest, or all with {@code -Dreleases=all}. */
+    static List<Release> built() {
+        return "all".equals(System.getProperty("releases")) ? all() : List.of(latest());
+    }
+
+    /** The latest release can stand for this one's API, which it has completely. */
+    Release builtOrLatest() {
+        return built().contains(this) ? this : latest();
+    }
+
     /** The jars of this release. scripts/checks/compatibility builds them. */
     Jars jars() {
         String folder = System.getenv().getOrDefault("WHATNOT_RELEASES_DIR", "../../target/releases");

@@ -46,6 +46,9 @@ final class ReleaseRecorder {
             Path service = new UserPrograms(recorder.release, work).compileService();
             recorder.recordKeysAndCaches(service);
             recorder.recordElasticRecord(service);
+            if (recorder.release.hasLevelThirteen()) {
+                recorder.recordTableOfPeers(service);
+            }
         }
         delete(work);
         System.out.println(
@@ -120,16 +123,29 @@ final class ReleaseRecorder {
         Path folder = Files.createDirectories(work.resolve("elastic"));
         try (ServiceProcess instance =
                 ServiceProcess.elastic(release.jars(), service, folder, SampleData.SESSION_TTL)) {
-            instance.ask("tokens " + Revision.startOf(400_000));
-            String token = instance.ask("count").get(1);
-            Files.write(
-                    recorded.resolve("elastic.report"),
-                    List.of(
-                            "token " + token,
-                            "clusterId " + instance.ask("status").get(0)));
+            report(instance, "elastic.report");
         }
         String withTag = Files.readString(folder.resolve("shop.record"));
         Files.writeString(recorded.resolve("elastic.record"), withTag.substring(withTag.indexOf('\n') + 1));
+    }
+
+    /** The same in a database, with a fence, the instance's row, and a secret that no other cluster has. */
+    private void recordTableOfPeers(Path service) throws Exception {
+        try (PeersDatabase database = new PeersDatabase()) {
+            try (ServiceProcess instance =
+                    ServiceProcess.withDatabase(release.jars(), service, database, work, SampleData.SESSION_TTL)) {
+                report(instance, "peers.report");
+            }
+            Files.write(recorded.resolve("peers.sql"), database.dump());
+        }
+    }
+
+    private void report(ServiceProcess instance, String file) throws IOException {
+        instance.ask("tokens " + Revision.startOf(400_000));
+        String token = instance.ask("count").get(1);
+        Files.write(
+                recorded.resolve(file),
+                List.of("token " + token, "clusterId " + instance.ask("status").get(0)));
     }
 
     private NodeProcess start(StoredNode node) throws IOException {

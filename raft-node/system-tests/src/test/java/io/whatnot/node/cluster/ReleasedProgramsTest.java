@@ -27,9 +27,9 @@ final class ReleasedProgramsTest {
     private Path folder;
 
     static Stream<Arguments> releasesAndClients() {
-        return Release.all().stream()
-                .flatMap(
-                        release -> Stream.of(Arguments.of(release, release.jars()), Arguments.of(release, Jars.TODAY)));
+        return Stream.concat(
+                Release.all().stream().map(release -> Arguments.of(release, Jars.TODAY)),
+                Release.built().stream().map(release -> Arguments.of(release, release.jars())));
     }
 
     @ParameterizedTest(name = "the program of {0} with the SDK of {1}")
@@ -55,7 +55,9 @@ final class ReleasedProgramsTest {
     @ParameterizedTest
     @MethodSource("io.whatnot.node.cluster.Release#all")
     void aProgramWithAFakeOfEveryInterfaceStillCompiles(Release release) throws Exception {
-        Path fakes = Files.writeString(folder.resolve("Fakes.java"), Fakes.sourceFor(release.jars()));
+        Path fakes = Files.writeString(
+                folder.resolve("Fakes.java"),
+                Fakes.sourceFor(release.builtOrLatest().jars()));
 
         Path classes = new UserPrograms(release, folder).compile(Jars.TODAY, fakes);
 
@@ -64,7 +66,7 @@ final class ReleasedProgramsTest {
     }
 
     @ParameterizedTest
-    @MethodSource("io.whatnot.node.cluster.Release#all")
+    @MethodSource("io.whatnot.node.cluster.Release#built")
     void aReleasedClientGetsPastTheIdleLeasesOfACachingOne(Release release) throws Exception {
         try (TestCluster today = TestCluster.start(folder, 1);
                 NamespaceManager caching = NamespaceManager.builder()

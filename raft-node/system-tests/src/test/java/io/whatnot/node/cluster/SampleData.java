@@ -10,6 +10,7 @@ import io.whatnot.client.Prune;
 import io.whatnot.client.Put;
 import io.whatnot.client.Tls;
 import io.whatnot.client.WhatnotException;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Permission;
 import io.whatnot.core.model.Right;
 import io.whatnot.core.model.Target;
@@ -164,6 +165,9 @@ final class SampleData {
         String role = "writer-" + namespace;
         holder.access().add(role, Permission.allow(namespace, "/", Right.READ, Right.WRITE, Right.LOCK));
         holder.access().add(role, Permission.deny("in-*", "/config/binary", Right.WRITE));
+        if (holder.nodes().get(0).level() >= FeatureLevel.THIRTEENTH) {
+            holder.access().add(role, Permission.allowStartingWith(namespace, "/conf", Right.WATCH));
+        }
         holder.access().grant(USER, role);
         holder.access().grant("service-" + namespace, role);
         holder.access().setPassword(USER, PASSWORD.toCharArray());

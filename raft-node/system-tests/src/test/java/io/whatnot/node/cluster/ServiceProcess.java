@@ -25,7 +25,7 @@ final class ServiceProcess implements AutoCloseable {
         this.endpoint = endpoint;
         this.process = NodeProcess.start(
                 Files.createTempFile(folder, "service-", ".log"),
-                "io.whatnot.samples.demo.Service",
+                "io.whatnot.samples.demo." + (mode.startsWith("jdbc:") ? "DatabaseService" : "Service"),
                 List.of("-cp", jars.serviceClassPath() + File.pathSeparator + classes),
                 List.of(mode, endpoint, folder.toString(), Long.toString(sessionTtl.toSeconds())));
     }
@@ -33,6 +33,13 @@ final class ServiceProcess implements AutoCloseable {
     /** Starts an elastic instance. All instances with this folder are one cluster. */
     static ServiceProcess elastic(Jars jars, Path classes, Path folder, Duration sessionTtl) throws IOException {
         return new ServiceProcess(jars, classes, "elastic", FreePorts.pairs(1).get(0), folder, sessionTtl);
+    }
+
+    /** Starts an elastic instance whose peers are in this database. */
+    static ServiceProcess withDatabase(
+            Jars jars, Path classes, PeersDatabase database, Path folder, Duration sessionTtl) throws IOException {
+        return new ServiceProcess(
+                jars, classes, database.url(), FreePorts.pairs(1).get(0), folder, sessionTtl);
     }
 
     static ServiceProcess client(Jars jars, Path classes, String node, Path folder, Duration sessionTtl)

@@ -6,6 +6,7 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.NodeStatus;
 import io.whatnot.core.model.Blocker;
 import io.whatnot.core.model.ElementView;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Permission;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Role;
@@ -140,6 +141,7 @@ final class StateReport {
     }
 
     private void addUsers(NamespaceManager client) throws InterruptedException {
+        boolean hasPrefixes = client.nodes().get(0).level() >= FeatureLevel.THIRTEENTH;
         for (Role role : client.access().roles()) {
             for (Permission permission : role.permissions()) {
                 add(
@@ -147,7 +149,7 @@ final class StateReport {
                         role.name(),
                         permission.allowed(),
                         permission.namespaces(),
-                        permission.path(),
+                        permission.path() + (hasPrefixes && permission.startsWith() ? "*" : ""),
                         permission.rights().stream().map(Enum::name).collect(Collectors.joining(",")));
             }
         }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.whatnot.client.Credentials;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.NodeStatus;
+import io.whatnot.client.Peers;
 import io.whatnot.client.Tls;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.state.State;
@@ -27,8 +28,10 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -175,6 +178,11 @@ final class StoredDataTest {
         List<String> then = Files.readAllLines(release.recorded("keys.report"));
         assertThat(StateReport.only(then, "caching")).anyMatch(line -> line.endsWith(" CACHED"));
         assertThat(StateReport.only(then, "element")).anyMatch(line -> line.contains("coherent-cache/"));
+        if (release.hasLevelThirteen()) {
+            assertThat(StateReport.only(then, "ephemeral"))
+                    .as("the cache's writer")
+                    .anyMatch(line -> line.contains("/rows/"));
+        }
         copy(release.recorded("keys"));
 
         try (WhatnotNode node = start(StoredNode.withKeys(data));
@@ -212,14 +220,50 @@ final class StoredDataTest {
 
         try (NamespaceManager heir =
                 NamespaceManager.elastic("shop", platform.add(FreePorts.pairs(1).get(0)))) {
-            await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
-                NodeStatus status = heir.nodes().get(0);
-                assertThat(then).contains("clusterId " + status.clusterId());
-                assertThat(status.revision().value()).isGreaterThan(StateReport.number(then, "token"));
-                assertThat(Duration.ofMillis(status.recoveryLeftMillis()))
-                        .isGreaterThan(SampleData.SESSION_TTL.minusMinutes(5));
-            });
+            awaitTakeover(heir, then);
         }
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @MethodSource("io.whatnot.node.cluster.Release#fromLevelThirteen")
+    void aTableOfPeersKeepsItsRecordItsFenceAndItsSecret(Release release) throws Exception {
+        try (PeersDatabase database = new PeersDatabase()) {
+            database.restore(release.recorded("peers.sql"));
+            String secret = database.content("secret");
+            JdbcDataSource source = new JdbcDataSource();
+            source.setURL(database.url());
+            String endpoint = FreePorts.pairs(1).get(0);
+            long began = System.nanoTime();
+
+            try (NamespaceManager heir = NamespaceManager.builder()
+                    .cluster("shop")
+                    .withPeers(Peers.jdbc(source).fenceAfter(Duration.ofSeconds(5)))
+                    .withAddress(endpoint)
+                    .build()) {
+                awaitTakeover(heir, Files.readAllLines(release.recorded("peers.report")));
+
+                assertThat(Duration.ofNanos(System.nanoTime() - began))
+                        .as("the record's fence counts, and not the heir's")
+                        .isGreaterThanOrEqualTo(Duration.ofSeconds(12));
+                try (NamespaceManager client = SampleData.client(null)
+                        .cluster("shop")
+                        .tls(Tls.secret(secret))
+                        .connect(endpoint)) {
+                    assertThat(client.admin().members()).hasSize(1);
+                }
+            }
+        }
+    }
+
+    private static void awaitTakeover(NamespaceManager heir, List<String> then) {
+        await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
+            NodeStatus status = heir.nodes().get(0);
+            assertThat(then).contains("clusterId " + status.clusterId());
+            assertThat(status.revision().value()).isGreaterThan(StateReport.number(then, "token"));
+            assertThat(Duration.ofMillis(status.recoveryLeftMillis()))
+                    .isGreaterThan(SampleData.SESSION_TTL.minusMinutes(5));
+        });
     }
 
     private void copy(Path folder) throws IOException {

@@ -41,7 +41,11 @@ final class UserPrograms {
         Jars jars = release.jars();
         Path peers =
                 jars.checkout().resolve("client-sdk/samples/src/main/java/io/whatnot/samples/demo/FolderPeers.java");
-        return compile(jars, jars.serviceClassPath(), List.of(Release.RESOURCES.resolve("Service.java"), peers));
+        List<Path> sources = new ArrayList<>(List.of(Release.RESOURCES.resolve("Service.java"), peers));
+        if (release.hasLevelThirteen()) {
+            sources.add(Release.RESOURCES.resolve("DatabaseService.java"));
+        }
+        return compile(jars, jars.serviceClassPath(), sources);
     }
 
     private Path compile(Jars jars, String classPath, List<Path> sources) throws IOException {
@@ -59,9 +63,11 @@ final class UserPrograms {
         return classes;
     }
 
-    /** Compiles the program against its release, and runs it with these jars. Returns its output and exit code. */
+    /** Compiles the program against its release, or the latest if that is not built, and runs it with these jars. Returns its output and exit code. */
     String runProgram(Jars jars, String endpoint) throws IOException, InterruptedException {
-        String classPath = jars.clientClassPath() + File.pathSeparator + compile(release.jars());
+        String classPath = jars.clientClassPath()
+                + File.pathSeparator
+                + compile(release.builtOrLatest().jars());
         return run(java(classPath, "Program", endpoint), Map.of());
     }
 
