@@ -97,6 +97,7 @@
       <properties>
         <!-- Most of these tests start processes. Beside five JVMs of them, a node can need 20 s to start. -->
         <tests.jvms>3</tests.jvms>
+        <tests.order>reversealphabetical</tests.order>
       </properties>
     </profile>
   </profiles>

@@ -46,9 +46,10 @@ build() {
   mv "$stamp.started" "$stamp"
 }
 
-# maven_without_compiling ARGUMENT...: runs Maven on a checkout that is built and up to date.
+# maven_without_compiling ARGUMENT...: runs Maven on a checkout that is built and up to date. It leaves the jars and the saved class paths alone,
+# so other scripts can use them meanwhile.
 maven_without_compiling() {
-  (cd "$root" && ./mvnw -B -ntp -Denforcer.skip -Dprotobuf.skip -Dmaven.main.skip -Dmaven.resources.skip \
+  (cd "$root" && ./mvnw -B -ntp -Denforcer.skip -Dprotobuf.skip -Dmaven.main.skip -Dmaven.resources.skip -Dmdep.skip \
     -Dmaven.compiler.useIncrementalCompilation=false "$@")
 }
 
