@@ -121,7 +121,7 @@ final class ElasticUpgradeTest {
 
     private void killWriterAfterItsCommit(Jars jars) throws IOException {
         try (ServiceProcess writer = launcher.launch(jars, Duration.ofSeconds(10))) {
-            writer.ask("count");
+            assertThat(writer.ask("count")).startsWith(Long.toString(++count));
             writer.ask("commit " + written + " " + written + ",");
             values.append(written++).append(',');
         }
