@@ -175,15 +175,14 @@ final class DocumentedCommandsTest {
                 .split(" +"));
     }
 
-    /** The arguments with something in the place of each word in capitals. */
+    /** The arguments with something in the place of each word in capitals, and with short benchmarks. */
     private List<String> completed(String shown, LeaseId revoked, long ended) throws IOException {
         String arguments = shown.replaceAll(" [<>] file$", " --file " + folder.resolve("file"))
                 .replaceAll(" *&$", "")
                 .replaceAll("[\\[\\]]", "")
                 .replace("cluster.backup", folder.resolve("cluster.backup").toString())
                 .replace(" --connect HOST:7400", "")
-                .replace("--seconds S", "--seconds 0.1")
-                .replace("--warm-up S", "--warm-up 0.1")
+                .replaceAll("--(seconds|warm-up) (S|[0-9]+)", "--$1 0.1")
                 .replace("--clients N", "--clients 2")
                 .replace("level N", "level " + FeatureLevel.NEWEST)
                 .replace("drop NAMESPACE", "drop dropped")
