@@ -39,30 +39,51 @@ record AnnotatedCall(
         return (invocation instanceof ProxyMethodInvocation proxy ? proxy.invocableClone() : invocation).proceed();
     }
 
+    /** Evicts although the method has failed, in which case Spring does not. The method may have committed a change by itself. */
+    void evictAfterFailure() {
+        if (!replayEvictions(call) && (call.mayHaveCommitted() || call.scope() instanceof CacheTransaction)) {
+            call.clearAtEnd();
+        }
+    }
+
     /**
-     * Gives the call its evictions although the method has failed, in which case Spring makes none. Only Spring knows the keys, so it
-     * gets a call that does nothing.
-     *
-     * @param mayClear whether to clear the caches if the keys depend on the result
+     * Gives this thread's transaction the evictions of a future or publisher. Spring makes them only with the result, which may come
+     * on another thread, and before or after the commit. They also run then.
      */
-    void evictAfterFailure(boolean mayClear) {
-        List<String> names = call.caches().stream().map(NamedCache::name).toList();
-        if (names.isEmpty()) {
+    void evictWithTransaction() {
+        CacheScope scope = call.scope();
+        if (scope == null || !scope.hasTransaction()) {
             return;
         }
-        boolean hasKeys = operations.stream().allMatch(operation -> evictsWithoutResult(operation, names));
-        if (hasKeys) {
-            call.hasFailed(true);
-            try {
-                throughSpring(() -> null);
-            } catch (Throwable ofAKey) { // the caller gets the failure of the method
-                hasKeys = false;
-            } finally {
-                call.hasFailed(false);
+        // A call of its own, because another thread may be ending the real one.
+        CacheCall replay = new CacheCall(call.handler(), null, false);
+        try {
+            if (!replayEvictions(replay)) {
+                call.caches().forEach(cache -> scope.evictAtEnd(cache, null, Report.ofEviction(call.handler(), null)));
             }
+        } finally {
+            replay.discard();
         }
-        if (!hasKeys && mayClear) {
-            call.clearAtEnd();
+    }
+
+    /**
+     * Makes the evictions without a result. Only Spring knows the keys, so it gets a call that does nothing.
+     *
+     * @return false if the keys can't be known
+     */
+    private boolean replayEvictions(CacheCall receiver) {
+        List<String> names = call.caches().stream().map(NamedCache::name).toList();
+        if (names.isEmpty() || !operations.stream().allMatch(operation -> evictsWithoutResult(operation, names))) {
+            return false;
+        }
+        receiver.isReplayed(true);
+        try {
+            new AnnotatedCall(spring, invocation, operations, receiver).throughSpring(() -> null);
+            return true;
+        } catch (Throwable ofAKey) { // the caller gets the outcome of the method
+            return false;
+        } finally {
+            receiver.isReplayed(false);
         }
     }
 

@@ -40,7 +40,8 @@ final class CacheCall {
     private boolean isOver;
     private volatile boolean hasRun;
     private volatile boolean hasCommitted;
-    private volatile boolean hasFailed;
+    private volatile boolean hasRolledBack;
+    private volatile boolean isReplayed;
     private volatile @Nullable Lookup<?> hit;
     private volatile boolean isInReactiveTransaction;
 
@@ -101,6 +102,23 @@ final class CacheCall {
         return hasCommitted;
     }
 
+    /** A transaction inside the method was rolled back. */
+    void rolledBack() {
+        hasRolledBack = true;
+    }
+
+    /** A method without a transaction of Spring commits unseen. */
+    boolean mayHaveCommitted() {
+        return hasCommitted || !hasRolledBack;
+    }
+
+    /** That of the current thread. Null also if the call changes no coherent cache. */
+    @Nullable
+    CacheScope scope() {
+        List<NamedCache> changed = caches();
+        return changed.isEmpty() ? null : changed.get(0).scope();
+    }
+
     Supplier<CacheErrorHandler> handler() {
         return handler;
     }
@@ -126,13 +144,13 @@ final class CacheCall {
         return lookup != null && !lookup.isCurrent();
     }
 
-    /** While it is true, the call takes all evictions, because its transaction needs them only if it commits. */
-    void hasFailed(boolean failed) {
-        hasFailed = failed;
+    /** True while Spring runs without the method, only to name the keys. */
+    void isReplayed(boolean replayed) {
+        isReplayed = replayed;
     }
 
-    boolean hasFailed() {
-        return hasFailed;
+    boolean isReplayed() {
+        return isReplayed;
     }
 
     boolean changesData() {
@@ -228,6 +246,12 @@ final class CacheCall {
     /** Leaves all later evictions to their callers. */
     synchronized void close() {
         isOver = true;
+    }
+
+    /** Closes it without sending its evictions. */
+    void discard() {
+        close();
+        evictions.drop();
     }
 
     private List<CompletableFuture<Runnable>> takeRunning() {

@@ -56,7 +56,11 @@ final class CacheCalls implements MethodInterceptor {
                 if (!isReactive) {
                     Patience.await(call.begin());
                 }
-                return call.run(annotated.invocation());
+                Object result = call.run(annotated.invocation());
+                if (isReactive || (result instanceof CompletableFuture<?> future && !hasSucceeded(future))) {
+                    annotated.evictWithTransaction();
+                }
+                return result;
             });
         } catch (Throwable failure) {
             try {
@@ -68,14 +72,19 @@ final class CacheCalls implements MethodInterceptor {
         }
     }
 
+    private static boolean hasSucceeded(CompletableFuture<?> future) {
+        return future.isDone() && !future.isCompletedExceptionally();
+    }
+
     /** The method may have committed a change, or the transaction around it may yet commit one. */
     private static CompletableFuture<Runnable> endAfterException(AnnotatedCall annotated) {
         CacheCall call = annotated.call();
-        CacheScope scope = call.caches().isEmpty() ? null : call.caches().get(0).scope();
-        if (call.hasCommitted()) {
-            annotated.evictAfterFailure(true);
-        } else if (call.hasRun() && scope instanceof CacheTransaction transaction) {
-            annotated.evictAfterFailure(true);
+        if (!call.hasRun()) {
+            return end(call, null);
+        }
+        annotated.evictAfterFailure();
+        // A transaction has taken the known keys. What is left clears whole caches, which a rollback should not do.
+        if (call.scope() instanceof CacheTransaction transaction && transaction.isOpen() && !call.hasCommitted()) {
             return end(call, transaction.ifCommitted);
         }
         return end(call, null);
@@ -83,7 +92,7 @@ final class CacheCalls implements MethodInterceptor {
 
     /** Nobody can tell what a future has committed on other threads. Its caller gets only its own failure. */
     private static CompletableFuture<Runnable> endAfterFailure(AnnotatedCall annotated) {
-        annotated.evictAfterFailure(annotated.call().hasCommitted());
+        annotated.evictAfterFailure();
         return end(annotated.call(), null).thenApply(untold -> () -> {});
     }
 

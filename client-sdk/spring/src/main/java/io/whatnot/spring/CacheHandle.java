@@ -243,18 +243,17 @@ final class CacheHandle implements Cache {
     // A null key stands for all keys.
 
     private void evict(@Nullable Object key, Report later) {
-        boolean isLeftToCall = call != null && call.hasFailed();
-        if ((isLeftToCall || !evictAfterTransaction(key, later))
-                && !(call != null && call.evictAtEnd(cache, key, later))) {
+        boolean isDeferred = evictAfterTransaction(key, later) && !(call != null && call.hasCommitted());
+        if (!isDeferred && !(call != null && call.evictAtEnd(cache, key, later))) {
             evictNow(key);
         }
     }
 
     private void evictTwice(@Nullable Object key) {
-        if (call != null && call.hasFailed()) {
-            return; // the call has made this eviction already
-        }
         boolean isRepeated = evictAfterTransaction(key, Report.ofEviction(handler(), key));
+        if (call != null && call.isReplayed()) {
+            return; // the call has made the first eviction already
+        }
         if (call == null || !call.evictFirst(cache, key, !isRepeated)) {
             evictNow(key);
         }

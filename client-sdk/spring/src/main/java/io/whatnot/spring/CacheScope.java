@@ -9,6 +9,9 @@ import org.springframework.cache.Cache.ValueWrapper;
  * older than the miss, and what it changes may not be committed yet.
  */
 interface CacheScope {
+    /** Whether a transaction, which may be suspended, can still commit what the thread changes. */
+    boolean hasTransaction();
+
     /** Whether it has changed the data of the key, so that the cache has an older value. */
     boolean evicts(NamedCache cache, Object key);
 

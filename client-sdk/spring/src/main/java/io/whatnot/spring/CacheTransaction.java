@@ -18,7 +18,7 @@ final class CacheTransaction implements CacheScope {
     private final @Nullable CacheTransaction suspended;
     private final Evictions evictions = new Evictions();
 
-    /** Those of methods that have failed. Mostly the transaction is rolled back then. */
+    /** The caches to clear for methods that have failed before their keys were known. Mostly the transaction is rolled back then. */
     final Evictions ifCommitted = new Evictions();
 
     private final Map<NamedCache, Map<Object, Loaded>> loads = new HashMap<>();
@@ -33,6 +33,15 @@ final class CacheTransaction implements CacheScope {
     CacheTransaction(OptionalLong beganNanos, @Nullable CacheTransaction suspended) {
         this.beganNanos = beganNanos;
         this.suspended = suspended;
+    }
+
+    synchronized boolean isOpen() {
+        return !hasEnded;
+    }
+
+    @Override
+    public boolean hasTransaction() {
+        return isOpen() || suspended != null;
     }
 
     @Override

@@ -66,12 +66,12 @@ final class ReactiveCalls {
         CacheCall call = annotated.call();
         Evictions transaction = isInTransaction(call, context) ? ReactiveTransactions.evictions(context) : null;
         Mono<Object> end = step(() -> call.end(transaction)).then(Mono.empty());
-        Runnable evictAnyway = () -> annotated.evictAfterFailure(call.hasCommitted());
+        annotated.evictWithTransaction(); // the subscriber may have a blocking one
         return step(call::begin)
-                .thenMany(Flux.from(source).doOnError(failure -> evictAnyway.run()))
+                .thenMany(Flux.from(source).doOnError(failure -> annotated.evictAfterFailure()))
                 .onErrorResume(failure -> end.onErrorComplete().then(Mono.error(failure)))
                 .doOnCancel(() -> {
-                    evictAnyway.run();
+                    annotated.evictAfterFailure();
                     call.end(transaction);
                 })
                 .concatWith(end);

@@ -191,7 +191,9 @@ final class SpringTransactions {
         /** Spring logs the exceptions of this method. */
         @Override
         public void afterCompletion(int status) {
-            if (commitsChanges && status != STATUS_ROLLED_BACK) {
+            if (status == STATUS_ROLLED_BACK) {
+                CacheCall.running().forEach(CacheCall::rolledBack);
+            } else if (commitsChanges) {
                 CacheCall.running().forEach(CacheCall::committed);
             }
             transaction.end(false);

@@ -16,6 +16,11 @@ import org.springframework.cache.Cache.ValueWrapper;
 record WithoutTransaction(
         Thread thread, OptionalLong beganNanos, @Nullable CacheTransaction suspended) implements CacheScope {
     @Override
+    public boolean hasTransaction() {
+        return suspended != null;
+    }
+
+    @Override
     public boolean evicts(NamedCache cache, Object key) {
         return suspended != null && suspended.evicts(cache, key);
     }

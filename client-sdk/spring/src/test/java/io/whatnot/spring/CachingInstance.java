@@ -174,6 +174,11 @@ final class CachingInstance implements AutoCloseable {
             return "new key";
         }
 
+        @CachePut(cacheNames = "products", key = "#result")
+        public CompletableFuture<String> createLater(CompletableFuture<String> key) {
+            return key;
+        }
+
         @CacheEvict(cacheNames = "products", key = "#p0")
         public Publisher<String> changePublisher(Object key, Mono<String> result) {
             return result;

@@ -145,40 +145,62 @@ final class FailingEvictionsTest extends TwoInstances {
     }
 
     @Test
-    void aMethodThatFailsEvictsOnlyIfItHasCommitted() {
-        Runnable commitAndFail = () -> {
-            commit(() -> {});
-            throw new ArithmeticException();
-        };
-        b.read(KEY, "old");
+    void aMethodThatFailsEvictsItsKeyBecauseItMayHaveCommittedByItself() {
         b.read("other", "old");
-        assertThatThrownBy(() -> a.catalog.change(
-                        KEY,
-                        () -> commit(() -> {
-                            throw new ArithmeticException();
-                        })))
-                .isInstanceOf(ArithmeticException.class);
-        assertThat(b.read(KEY, "new")).isEqualTo("old");
+        List<Runnable> calls = List.of(
+                () -> a.catalog.change(KEY, this::failing),
+                () -> a.catalog.change(KEY, this::commitAndFail),
+                () -> a.catalog.change(KEY, () -> commit(this::failing)),
+                () -> commit(() -> a.catalog.change(KEY, this::failing)));
 
-        assertThatThrownBy(() -> a.catalog.change(KEY, commitAndFail)).isInstanceOf(ArithmeticException.class);
-        assertThat(b.read(KEY, "new")).isEqualTo("new");
+        for (Runnable call : calls) {
+            assertThat(survives(KEY, call)).isFalse();
+        }
         assertThat(b.read("other", "new")).isEqualTo("old");
-
-        assertThatThrownBy(() -> a.catalog.create(commitAndFail)).isInstanceOf(ArithmeticException.class);
-        assertThat(b.read("other", "new")).as("the key was in the result").isEqualTo("new");
     }
 
     @Test
-    void aMethodThatFailsInsideATransactionEvictsIfThatCommits() {
-        Runnable failing = () -> a.catalog.change(KEY, () -> {
-            throw new ArithmeticException();
-        });
-        b.read(KEY, "old");
-        assertThatThrownBy(() -> commit(failing)).isInstanceOf(ArithmeticException.class);
-        assertThat(b.read(KEY, "new")).isEqualTo("old");
+    void aMethodThatFailsWithoutItsKeyClearsTheCacheUnlessItsTransactionIsRolledBack() {
+        assertThat(survives("other", () -> a.catalog.create(this::failing))).isFalse();
+        assertThat(survives("other", () -> a.catalog.create(this::commitAndFail)))
+                .isFalse();
+        assertThat(survives("other", () -> a.catalog.create(() -> commit(this::failing))))
+                .isTrue();
+        assertThat(survives("other", () -> commit(() -> a.catalog.create(this::failing))))
+                .isTrue();
 
-        commit(() -> assertThatThrownBy(failing::run).isInstanceOf(ArithmeticException.class));
-        assertThat(b.read(KEY, "new")).isEqualTo("new");
+        assertThatThrownBy(a.catalog.createLater(CompletableFuture.failedFuture(new ArithmeticException()))::join)
+                .hasCauseInstanceOf(ArithmeticException.class);
+        assertThat(b.products().get("other")).isNull();
+    }
+
+    @Test
+    void aMethodThatFailsInsideATransactionEvictsWhenThatCommits() {
+        List<Runnable> calls =
+                List.of(() -> a.catalog.change(KEY, this::failing), () -> a.catalog.create(this::failing));
+        for (Runnable call : calls) {
+            commit(() -> {
+                assertThatThrownBy(call::run).isInstanceOf(ArithmeticException.class);
+                inThread(() -> b.read(KEY, "old")).join();
+            });
+            assertThat(b.products().get(KEY)).isNull();
+        }
+    }
+
+    /** Whether the other instance keeps its entry through this failing call. */
+    private boolean survives(String key, Runnable call) {
+        passUntil(() -> "old".equals(b.read(key, "old")) && b.products().get(key) != null);
+        assertThatThrownBy(call::run).isInstanceOf(ArithmeticException.class);
+        return b.products().get(key) != null;
+    }
+
+    private void failing() {
+        throw new ArithmeticException();
+    }
+
+    private void commitAndFail() {
+        commit(() -> {});
+        failing();
     }
 
     @Test
