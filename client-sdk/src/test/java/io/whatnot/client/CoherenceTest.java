@@ -168,6 +168,18 @@ final class CoherenceTest extends CachingClients {
     }
 
     @Test
+    void aReaderThatLosesTheRightToWatchStoresNothingUntilItHasItAgain() {
+        Entry<String> entry = load(KEY);
+
+        node.watch().ended(ErrorCode.PERMISSION_DENIED);
+
+        assertThat(entry.isOutdated()).isTrue();
+        assertThat(reader.beginLoad(KEY)).isNull();
+        cluster.clock.passMillis(61_000);
+        assertThat(load(KEY).isCurrent()).isTrue();
+    }
+
+    @Test
     void aProcessDropsItsOwnEntryAlthoughItsInvalidationIsRefused() {
         Entry<String> entry = load(KEY);
         node.next(FakeCall.of(LeaseCommand.Acquire.class), FakeCall.refused(ErrorCode.PERMISSION_DENIED));

@@ -4,6 +4,7 @@ import io.whatnot.client.WatchSubscription;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.Backoff;
 import io.whatnot.client.internal.base.ClientContext;
+import io.whatnot.client.internal.base.Problems;
 import io.whatnot.client.internal.base.RestartableTimer;
 import io.whatnot.client.internal.watch.ClosableListener;
 import io.whatnot.core.model.Cause;
@@ -25,11 +26,12 @@ final class WritersWatch {
     private static final Backoff BACKOFF = new Backoff(100, 10_000);
 
     /** Each refusal is logged, and rights seldom change. */
-    private static final long DENIED_MILLIS = TimeUnit.MINUTES.toMillis(10);
+    private static final long DENIED_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
     private final Site site;
     private final ClientContext context;
     private final RestartableTimer retry;
+    private final Problems.Entry health;
     private final CompletableFuture<Void> answered = new CompletableFuture<>();
     private boolean isStarted;
     private @Nullable WatchSubscription watch;
@@ -39,6 +41,7 @@ final class WritersWatch {
     WritersWatch(Site site) {
         this.site = site;
         this.context = site.all.context;
+        this.health = context.problems().of(site.place.toString());
         this.retry = context.timer(this::watch);
     }
 
@@ -65,10 +68,7 @@ final class WritersWatch {
                 .start(new Listener());
     }
 
-    /**
-     * Whether the watch has ended, so that nothing may be stored. A reader without the right to watch goes on, because it would never
-     * store anything. Needs no lock.
-     */
+    /** Whether the watch has ended, so that nothing may be stored. Needs no lock. */
     boolean isInterrupted() {
         return isInterrupted;
     }
@@ -94,6 +94,7 @@ final class WritersWatch {
                 failures = 0;
                 site.dropAll();
                 isInterrupted = false;
+                health.clear();
                 if (answered.isDone()) {
                     site.registration.listed(elements);
                 }
@@ -114,9 +115,12 @@ final class WritersWatch {
         @Override
         public void ended(WhatnotException why) {
             context.lock().run(() -> {
-                isInterrupted = why.code() != ErrorCode.PERMISSION_DENIED;
-                if (isInterrupted) {
-                    site.dropAll();
+                isInterrupted = true;
+                site.dropAll();
+                if (why.code() == ErrorCode.PERMISSION_DENIED) {
+                    health.report(
+                            "stores nothing, because it would not notice a writer that dies. Give its user the right to"
+                                    + " watch at that path. The refusal: " + why.explanation());
                 }
                 if (watch != null) {
                     context.lock().later(watch::close); // withdraws its report from health()

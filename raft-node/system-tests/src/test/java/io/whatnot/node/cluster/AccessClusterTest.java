@@ -20,6 +20,7 @@ import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
+import io.whatnot.cache.CoherentCache;
 import io.whatnot.client.Credentials;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
@@ -424,5 +425,33 @@ final class AccessClusterTest {
                 .contains("\"user\":\"ada\",\"role\":\"administrator\"", "\"action\":\"Put\"", "\"action\":\"Login\"")
                 .contains("\"user\":\"eve\"", "\"outcome\":\"PERMISSION_DENIED\"")
                 .doesNotContain("bobs password", "guessed", "pbkdf2", "a value"));
+    }
+
+    @Test
+    void aCacheStoresOnlyWithTheRightToWatchAndOtherwiseSaysWhy() throws Exception {
+        try (NamespaceManager ada = administrator();
+                NamespaceManager eve = by("eve", null)) {
+            ada.createNamespace("n");
+            ada.access().add("caching", Permission.allow("n", "/", Right.READ, Right.WRITE, Right.DELETE, Right.LOCK));
+            ada.access().add("caching", Permission.allow("n", "/watched", Right.WATCH));
+            ada.access().grant("eve", "caching");
+
+            assertThat(loadsOfTwoReads(eve, "/watched")).isOne();
+            assertThat(eve.health().isHealthy()).isTrue();
+
+            assertThat(loadsOfTwoReads(eve, "/unwatched")).isEqualTo(2);
+            assertThat(eve.health().isHealthy()).isFalse();
+            await().untilAsserted(() ->
+                    assertThat(eve.health().toString()).contains("/unwatched", "stores nothing", "right to watch"));
+        }
+    }
+
+    private static int loadsOfTwoReads(NamespaceManager client, String path) {
+        AtomicInteger loads = new AtomicInteger();
+        CoherentCache<String, Integer> cache = CoherentCache.in(client.namespace("n"), path)
+                .readWait(Duration.ofMinutes(1))
+                .build(key -> loads.incrementAndGet());
+        cache.get("key");
+        return cache.get("key");
     }
 }
