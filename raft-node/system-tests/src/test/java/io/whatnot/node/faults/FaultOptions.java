@@ -17,10 +17,14 @@ public final class FaultOptions {
         for (int i = 0; i < arguments.length; i++) {
             String option = arguments[i];
             if (!option.startsWith("--") || !known.contains(option)) {
-                throw new IllegalArgumentException("there is no " + option + " in this kind of run");
+                throw new IllegalArgumentException(
+                        "there is no " + option + " among the options of this kind of run; write them as below");
             }
             boolean hasValue = i + 1 < arguments.length && !arguments[i + 1].startsWith("--");
-            given.put(option, hasValue ? arguments[++i] : "");
+            if (given.put(option, hasValue ? arguments[++i] : "") != null) {
+                throw new IllegalArgumentException(
+                        option + " is given twice; give it once, with commas between faults");
+            }
         }
     }
 

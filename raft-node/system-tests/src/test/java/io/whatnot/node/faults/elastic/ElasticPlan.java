@@ -48,7 +48,8 @@ public record ElasticPlan(
                 .filter(fault -> database == null ? !fault.needsDatabase() : !fault.needsRecord())
                 .toList();
         if (faults.isEmpty()) {
-            throw new IllegalArgumentException("--elastic " + platform + " has none of the faults " + names);
+            throw new IllegalArgumentException("--elastic " + platform + " has none of the faults " + names
+                    + "; those of the database need jdbc, and those of the platform need record");
         }
         return new ElasticPlan(options.time(), options.seed(), usesDns, database, instancesMax, faults);
     }

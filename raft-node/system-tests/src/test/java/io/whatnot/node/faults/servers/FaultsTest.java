@@ -65,5 +65,7 @@ final class FaultsTest {
         assertThatThrownBy(() -> ServersPlan.parse("--nodes", "4")).hasMessageContaining("3 or 5");
         assertThatThrownBy(() -> ServersPlan.parse("--seconds")).hasMessageContaining("nothing behind");
         assertThatThrownBy(() -> ServersPlan.parse("--loud", "1")).hasMessageContaining("no --loud");
+        assertThatThrownBy(() -> ServersPlan.parse("--faults", "kill", "--faults", "pause"))
+                .hasMessageContaining("given twice");
     }
 }
