@@ -22,8 +22,15 @@ public final class ConfigurationChanges {
         this.node = node;
     }
 
+    /**
+     * A new learner asks for a read index, which is that of this change. No commit notice follows an entry of the configuration, so
+     * this appends one that changes nothing. Otherwise the learner would wait for the next heartbeat.
+     */
     public void addLearner(String member, Closure done) {
-        change(done, (leader, then) -> leader.addLearners(List.of(PeerIds.of(member)), then));
+        change(done, (leader, then) -> {
+            leader.addLearners(List.of(PeerIds.of(member)), then);
+            appendEmptyEntry(leader);
+        });
     }
 
     public void removeLearner(String member, Closure done) {
@@ -37,14 +44,18 @@ public final class ConfigurationChanges {
     public void addVoter(String member, Closure done) {
         change(done, (leader, then) -> {
             leader.addPeer(PeerIds.of(member), then);
-            Task empty = new Task();
-            empty.setData(ByteBuffer.wrap(ReplicatedLog.emptyEntry()));
-            leader.apply(empty);
+            appendEmptyEntry(leader);
         });
     }
 
     public void removeVoter(String member, Closure done) {
         change(done, (leader, then) -> leader.removePeer(PeerIds.of(member), then));
+    }
+
+    private static void appendEmptyEntry(Node leader) {
+        Task empty = new Task();
+        empty.setData(ByteBuffer.wrap(ReplicatedLog.emptyEntry()));
+        leader.apply(empty);
     }
 
     private void change(Closure done, BiConsumer<Node, Closure> how) {
