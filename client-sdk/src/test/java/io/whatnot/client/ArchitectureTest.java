@@ -64,7 +64,7 @@ final class ArchitectureTest {
             Map.entry("lease", List.of("session", "connection", "callback", "base")),
             Map.entry("watch", List.of("connection", "callback", "base")),
             Map.entry("recipe", List.of("watch", "callback", "base")),
-            Map.entry("coherence", List.of("recipe", "watch", "session", "base")),
+            Map.entry("coherence", List.of("recipe", "lease", "watch", "session", "connection", "base")),
             Map.entry("backup", List.of("session", "base")),
             Map.entry("embedded", List.of("peers", "wire", "base")));
 

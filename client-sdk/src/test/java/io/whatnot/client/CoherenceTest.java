@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.Entry;
 import io.whatnot.client.internal.coherence.KeyHash;
-import io.whatnot.client.internal.coherence.Writing;
-import io.whatnot.core.model.ElementCommand;
+import io.whatnot.client.internal.coherence.Update;
+import io.whatnot.client.internal.coherence.WriteSet;
+import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.LeaseCommand;
@@ -19,7 +20,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The protocol of a coherent cache, in orders of events that only a scripted cluster gives. */
+/** A coherent cache whose node answers no polls, in orders of events that only a scripted cluster gives. */
 final class CoherenceTest extends CachingClients {
     private static final KeyHash KEY = new KeyHash(7, 1);
     private static final KeyHash NEIGHBOUR = new KeyHash(7, 2);
@@ -33,24 +34,26 @@ final class CoherenceTest extends CachingClients {
     }
 
     private Coherence coherence(Namespace namespace) {
-        return new Coherence(namespace, "/products", 1_000, cluster.clock::nanoTime, new Coherence.Listener() {});
+        return Coherence.of(namespace, "/products", 1_000, Duration.ofSeconds(3), cluster.clock::nanoTime);
     }
 
     private Entry<String> load(KeyHash key) {
-        assertThat(cluster.await(reader.cover(key).done())).isTrue();
-        return Objects.requireNonNull(reader.<String>beginLoad(key)).fill("old");
+        cluster.await(reader.subscribe());
+        return Objects.requireNonNull(reader.<String>beginLoad(key, null)).fill("old");
     }
 
-    private Writing.Update write(KeyHash key) {
-        return writer.writing().update(List.of(key), "writer-" + ++writes, Duration.ofMinutes(1));
+    private Update write(KeyHash key) {
+        return writer.update(CacheKeys.of(key.asKey()), "writer-" + ++writes, Duration.ofMinutes(1));
     }
 
     private CompletableFuture<Void> invalidate(KeyHash key) {
-        return writer.writing().invalidate(List.of(key), "writer-" + ++writes, Duration.ofMinutes(1));
+        return new WriteSet()
+                .add(writer, CacheKeys.of(key.asKey()))
+                .invalidate("writer-" + ++writes, Duration.ofMinutes(1));
     }
 
     @Test
-    void notesThatFellBackToWhatTheReaderKnowsProveNothingInANewEpoch() {
+    void aWriteThatTheClusterHasForgottenStillCounts() {
         Entry<String> entry = load(KEY);
         State beforeTheWrite = cluster.state();
         cluster.await(invalidate(KEY));
@@ -65,7 +68,7 @@ final class CoherenceTest extends CachingClients {
     }
 
     @Test
-    void theNotesOfAnotherClusterProveNothing() {
+    void aWriteInAnotherClusterStillCounts() {
         Entry<String> entry = load(KEY);
         cluster.await(invalidate(KEY));
 
@@ -74,19 +77,6 @@ final class CoherenceTest extends CachingClients {
 
         assertThat(load(NEIGHBOUR).isCurrent()).isTrue();
         assertThat(entry.isCurrent()).isFalse();
-    }
-
-    @Test
-    void notesThatWereReadDuringAWriteBeginNoTerm() {
-        List<FakeCall> held = new ArrayList<>();
-        node.next(FakeCall.of(Transaction.class), held::add);
-        CompletableFuture<Boolean> covered = reader.cover(KEY).done();
-        cluster.await(write(KEY).ready());
-
-        held.get(0).carryOutAndAnswer();
-
-        assertThat(covered).isCompletedWithValue(false);
-        assertThat(reader.beginLoad(KEY)).isNull();
     }
 
     @Test
@@ -101,13 +91,12 @@ final class CoherenceTest extends CachingClients {
     }
 
     @Test
-    void aWriterWhoseNoteArrivesAfterItsLeaseHasEndedBeginsAgain() throws InterruptedException {
-        Entry<String> entry = load(KEY);
+    void aWriterThatDeletesTheNotesAfterItsLeaseHasEndedBeginsAgain() throws InterruptedException {
         List<FakeCall> held = new ArrayList<>();
-        node.next(FakeCall.of(ElementCommand.Put.class), held::add);
+        node.next(FakeCall.of(Transaction.class), held::add);
         CompletableFuture<Void> invalidated = invalidate(KEY);
         client.admin().revoke(cluster.leases().get(0));
-        load(NEIGHBOUR);
+        Entry<String> entry = load(KEY);
         assertThat(entry.isCurrent()).isTrue();
 
         held.get(0).carryOutAndAnswer();
@@ -118,35 +107,24 @@ final class CoherenceTest extends CachingClients {
     }
 
     @Test
-    void aReaderThatMayNotReadTheNotesKeepsEntriesUntilAnyWriteOfTheStripe() {
-        node.every(FakeCall.of(Transaction.class), FakeCall.refused(ErrorCode.PERMISSION_DENIED));
-        Entry<String> entry = load(KEY);
-        assertThat(entry.isCurrent()).isTrue();
-
-        cluster.await(invalidate(NEIGHBOUR));
-
-        assertThat(load(NEIGHBOUR).isCurrent()).isTrue();
-        assertThat(entry.isOutdated()).isTrue();
-    }
-
-    @Test
     void belowLevel12NothingIsCoveredAndReadsSoonStopAsking() throws InterruptedException {
         FakeCluster old = new FakeCluster("a:1").at(11);
         old.node("a:1").sendsEmptyStates();
-        Coherence cache = new Coherence(
-                old.client().namespace("shop"), "/p", 1, old.clock::nanoTime, new Coherence.Listener() {});
-
+        Coherence cache =
+                Coherence.of(old.client().namespace("shop"), "/p", 1, Duration.ofSeconds(3), old.clock::nanoTime);
         for (int read = 0; read < 1_000; read++) {
-            assertThat(cache.cover(KEY).done()).isCompletedWithValue(false);
+            assertThat(cache.subscribe()).isCompleted();
+            assertThat(cache.beginLoad(KEY, null)).isNull();
             old.clock.passMillis(1);
         }
 
         assertThat(old.node("a:1").calls(FakeCall.aCommand())).hasSizeLessThan(20);
-        assertThat(cache.writing().invalidate(List.of(KEY), "writer", Duration.ofMinutes(1)))
+        assertThat(new WriteSet().add(cache, CacheKeys.of(KEY.asKey())).invalidate("writer", Duration.ofMinutes(1)))
                 .isCompleted();
         old.client().admin().raiseLevel(FeatureLevel.NEWEST);
         old.clock.passMillis(11_000);
-        assertThat(cache.cover(KEY).done()).isCompletedWithValue(true);
+        cache.subscribe();
+        assertThat(cache.beginLoad(KEY, null)).isNotNull();
     }
 
     @Test
@@ -161,10 +139,11 @@ final class CoherenceTest extends CachingClients {
     void aReaderWhoseWatchIsRefusedStoresNothingUntilItHasOne() {
         Entry<String> entry = load(KEY);
         node.watch().ended(ErrorCode.NO_SUCH_NAMESPACE);
-        assertThat(entry.isOutdated()).isTrue();
-        assertThat(reader.beginLoad(KEY)).isNull();
+        assertThat(entry.isCurrent()).isFalse();
+        assertThat(reader.beginLoad(KEY, null)).isNull();
         cluster.clock.passMillis(1_000);
         assertThat(load(KEY).isCurrent()).isTrue();
+        assertThat(entry.isOutdated()).isTrue();
     }
 
     @Test
@@ -173,17 +152,18 @@ final class CoherenceTest extends CachingClients {
 
         node.watch().ended(ErrorCode.PERMISSION_DENIED);
 
-        assertThat(entry.isOutdated()).isTrue();
-        assertThat(reader.beginLoad(KEY)).isNull();
+        assertThat(entry.isCurrent()).isFalse();
+        assertThat(reader.beginLoad(KEY, null)).isNull();
         cluster.clock.passMillis(61_000);
         assertThat(load(KEY).isCurrent()).isTrue();
+        assertThat(entry.isOutdated()).isTrue();
     }
 
     @Test
     void aProcessDropsItsOwnEntryAlthoughItsInvalidationIsRefused() {
         Entry<String> entry = load(KEY);
         node.next(FakeCall.of(LeaseCommand.Acquire.class), FakeCall.refused(ErrorCode.PERMISSION_DENIED));
-        assertThat(reader.writing().invalidate(List.of(KEY), "writer", Duration.ofMinutes(1)))
+        assertThat(new WriteSet().add(reader, CacheKeys.of(KEY.asKey())).invalidate("writer", Duration.ofMinutes(1)))
                 .isCompletedExceptionally();
         assertThat(entry.isCurrent()).isFalse();
     }

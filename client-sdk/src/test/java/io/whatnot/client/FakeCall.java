@@ -131,6 +131,8 @@ public final class FakeCall {
     public void carryOutAndAnswer() {
         if (message.hasAttach()) {
             attach();
+        } else if (message.hasCache()) { // as a node of an earlier release
+            refuse(ErrorCode.INVALID_ARGUMENT, "this node does not know the type of the call");
         } else if (request != null && request.session() != 0 && !connection.attached.contains(request.session())) {
             unattached(request.session());
         } else {

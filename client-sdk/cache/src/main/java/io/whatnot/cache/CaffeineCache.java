@@ -1,12 +1,16 @@
 package io.whatnot.cache;
 
 import com.github.benmanes.caffeine.cache.Cache;
+import io.whatnot.cache.internal.LoadQueue;
+import io.whatnot.client.internal.coherence.Announcement;
 import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.Entry;
 import io.whatnot.client.internal.coherence.KeyHash;
-import io.whatnot.client.internal.coherence.Writing;
+import io.whatnot.client.internal.coherence.WriteSet;
+import io.whatnot.core.model.CacheKeys;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -16,19 +20,21 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the entries in Caffeine. No loader runs inside Caffeine, so a load blocks nothing but the threads that share it. */
 final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCache<K, V> {
     private final Cache<K, Entry<V>> entries;
     private final Loader<? super K, ? extends V> loader;
-    private final Function<Object, String> keyText;
-    private final Duration writeWait;
-    private final LeaseWaits waits;
+    final KeyHasher hasher;
+    final Duration writeWait;
+    private final Duration readWait;
     private final Coherence coherence;
     /** The latest running load of each key. Bounded by the number of threads. */
     private final ConcurrentMap<K, Load<V>> loads = new ConcurrentHashMap<>();
+
+    /** Until when reads wait for the start; null before the first of them. */
+    private final AtomicReference<@Nullable Long> startDeadlineNanos = new AtomicReference<>();
 
     private final LongAdder hits = new LongAdder();
     private final LongAdder misses = new LongAdder();
@@ -37,11 +43,11 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
     CaffeineCache(Settings settings, Loader<? super K, ? extends V> loader) {
         this.entries = settings.caffeine().build();
         this.loader = Objects.requireNonNull(loader, "the loader is null");
-        this.keyText = settings.keyText;
+        this.hasher = new KeyHasher(settings);
         this.writeWait = settings.writeWait;
-        this.waits = new LeaseWaits(settings);
-        this.coherence =
-                new Coherence(settings.namespace, settings.path, settings.maximumSize, System::nanoTime, waits);
+        this.readWait = settings.readWait;
+        this.coherence = Coherence.of(
+                settings.namespace, settings.path, settings.maximumSize, settings.readerTimeout, System::nanoTime);
     }
 
     // ---- reading
@@ -58,12 +64,7 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
     }
 
     private V getSlowly(K key, Loader<? super K, ? extends V> loader) {
-        KeyHash hash = hash(key);
-        Entry<V> hit = hitUnderLease(key, hash, true);
-        if (hit != null) {
-            return hit.value();
-        }
-        Entry<V> entry = beginLoad(hash);
+        Entry<V> entry = beginLoad(key, true);
         return entry == null ? load(key, loader) : loadOnce(key, loader, entry);
     }
 
@@ -71,7 +72,8 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
     public @Nullable V getIfPresent(K key) {
         Entry<V> hit = hit(key);
         if (hit == null) {
-            hit = hitUnderLease(key, hash(key), true);
+            hasher.hash(key); // refuses a wrong key, as all reads do
+            missed(true);
         }
         return hit == null ? null : hit.value();
     }
@@ -88,12 +90,7 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
 
     private Lookup<V> lookup(K key, boolean mayWait) {
         Entry<V> hit = hit(key);
-        if (hit != null) {
-            return new Hit<>(hit);
-        }
-        KeyHash hash = hash(key);
-        hit = hitUnderLease(key, hash, mayWait);
-        return hit != null ? new Hit<>(hit) : new Miss(key, hash, beginLoad(hash));
+        return hit != null ? new Hit<>(hit) : new Miss(key, beginLoad(key, mayWait));
     }
 
     private @Nullable Entry<V> hit(K key) {
@@ -105,23 +102,32 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
         return entry;
     }
 
-    /** Looks again, because a new lease may prove that the entry is still current. */
-    private @Nullable Entry<V> hitUnderLease(K key, KeyHash hash, boolean mayWait) {
-        if (!mayWait) {
-            coherence.cover(hash);
-        } else if (Caller.current().writer() == null) { // a writer may hold the stripe itself
-            waits.await(coherence, hash);
+    private void missed(boolean mayWait) {
+        misses.increment();
+        CompletableFuture<Void> started = coherence.subscribe();
+        if (mayWait && !started.isDone()) {
+            awaitStart(started);
         }
-        Entry<V> hit = hit(key);
-        if (hit == null) {
-            misses.increment();
+    }
+
+    /** All reads together wait for no longer than the first. Keeps an interrupt. */
+    private void awaitStart(CompletableFuture<Void> started) {
+        startDeadlineNanos.compareAndSet(null, System.nanoTime() + readWait.toNanos());
+        long leftNanos = Objects.requireNonNull(startDeadlineNanos.get()) - System.nanoTime();
+        if (leftNanos > 0) {
+            CountDownLatch latch = new CountDownLatch(1);
+            started.thenRun(latch::countDown);
+            LoadQueue.await(latch, Duration.ofNanos(leftNanos));
         }
-        return hit;
     }
 
     /** Returns null if the value must not be stored. The loader of a writer may see changes that are never committed. */
-    private @Nullable Entry<V> beginLoad(KeyHash hash) {
-        Entry<V> entry = Caller.current().writer() == null ? coherence.beginLoad(hash) : null;
+    private @Nullable Entry<V> beginLoad(K key, boolean mayWait) {
+        KeyHash hash = hasher.hash(key);
+        long[] groups = hasher.groupsOf(key);
+        boolean isWriter = Caller.current().writer() != null;
+        missed(mayWait && !isWriter);
+        Entry<V> entry = isWriter ? null : coherence.beginLoad(hash, groups);
         if (entry == null) {
             loadsWithoutLease.increment();
         }
@@ -186,7 +192,7 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
     @Override
     public <T extends @Nullable Object, E extends Exception> T update(K key, LeasedAction<T, E> action)
             throws E, InterruptedException {
-        return writer(List.of(Objects.requireNonNull(key, "the key is null"))).update(action);
+        return writer().update(coherence, hasher.items(Collections.singleton(key)), action);
     }
 
     @Override
@@ -195,7 +201,7 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
         if (keys.isEmpty()) {
             action.run();
         } else {
-            writer(keys).<Boolean, E>update(lease -> {
+            writer().<Boolean, E>update(coherence, hasher.items(keys), lease -> {
                 action.run();
                 return true;
             });
@@ -204,60 +210,63 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
 
     @Override
     public void invalidate(K key) {
-        invalidateAll(List.of(Objects.requireNonNull(key, "the key is null")));
+        CacheKeys item = CacheKeys.of(hasher.item(key));
+        entries.invalidate(key); // only frees its memory early
+        writer().invalidate(addTo(new WriteSet(), item));
     }
 
     @Override
     public void invalidateAll(Collection<? extends K> keys) {
-        if (!keys.isEmpty()) {
-            writer(keys).invalidate();
-        }
+        writer().invalidate(writesOf(keys));
+    }
+
+    @Override
+    public void invalidateGroup(Object group) {
+        new InvalidationBatch().group(this, group).invalidate();
     }
 
     @Override
     public void invalidateAll() {
-        writerOfAll().invalidate();
+        new InvalidationBatch().all(this).invalidate();
     }
 
     @Override
     public CompletableFuture<Void> invalidateAllAsync(Collection<? extends K> keys) {
-        return keys.isEmpty()
-                ? CompletableFuture.completedFuture(null)
-                : writer(keys).invalidateAsync();
+        return writer().invalidateAsync(writesOf(keys));
     }
 
     @Override
     public CompletableFuture<Void> invalidateAllAsync() {
-        return writerOfAll().invalidateAsync();
+        return new InvalidationBatch().all(this).invalidateAsync();
     }
 
     @Override
     public Change announceChange() {
-        return new Announced(coherence.writing().announce());
+        return new Announced(coherence.announce());
     }
 
-    private Writer writerOfAll() {
-        entries.invalidateAll();
-        return new Writer(coherence, null, writeWait);
+    private Writer writer() {
+        return new Writer(writeWait);
     }
 
-    private Writer writer(Collection<? extends K> keys) {
-        List<KeyHash> hashes = keys.stream().map(this::hash).toList();
-        entries.invalidateAll(keys); // only frees their memory early
-        return new Writer(coherence, hashes, writeWait);
+    private WriteSet writesOf(Collection<? extends K> keys) {
+        CacheKeys items = hasher.items(keys);
+        entries.invalidateAll(keys);
+        return addTo(new WriteSet(), items);
     }
 
-    private KeyHash hash(K key) {
-        String text = keyText.apply(Objects.requireNonNull(key, "the key is null"));
-        Objects.requireNonNull(text, "keyText has returned null, but must give each key a text");
-        return text.equals(KeyText.UNKNOWN) ? KeyHash.UNKNOWN : KeyHash.of(text);
+    WriteSet addTo(WriteSet writes, CacheKeys items) {
+        if (items.equals(CacheKeys.ALL)) {
+            entries.invalidateAll();
+        }
+        return writes.add(coherence, items);
     }
 
     @Override
     public Stats stats() {
         entries.cleanUp();
         return new Stats(
-                hits.sum(), misses.sum(), loadsWithoutLease.sum(), waits.droppedStripes(), entries.estimatedSize());
+                hits.sum(), misses.sum(), loadsWithoutLease.sum(), coherence.droppedStripes(), entries.estimatedSize());
     }
 
     @Override
@@ -276,17 +285,11 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
         }
 
         boolean awaitSuccess() {
-            try {
-                ended.await();
-                return hasSucceeded;
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return false;
-            }
+            return LoadQueue.await(ended, LoadQueue.WAIT) && hasSucceeded;
         }
     }
 
-    private record Announced(Writing.Announcement announcement) implements Change {
+    private record Announced(Announcement announcement) implements Change {
         @Override
         public CompletableFuture<Void> known() {
             return announcement.known();
@@ -330,12 +333,12 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
 
     private final class Miss implements Lookup<V> {
         private final K key;
-        private final KeyHash hash;
+        private final @Nullable Entry<V> begun;
         private final AtomicReference<@Nullable Entry<V>> unfilled;
 
-        Miss(K key, KeyHash hash, @Nullable Entry<V> entry) {
+        Miss(K key, @Nullable Entry<V> entry) {
             this.key = key;
-            this.hash = hash;
+            this.begun = entry;
             this.unfilled = new AtomicReference<>(entry);
         }
 
@@ -365,7 +368,7 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
 
         @Override
         public boolean isUnwrittenSince(long nanoTime) {
-            return coherence.isUnwrittenSince(hash, nanoTime);
+            return begun != null && begun.isUnwrittenSince(nanoTime);
         }
     }
 }

@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
  * older transaction.
  *
  * <p><b>A writer that fails leaves no stale value beyond its session.</b> A process repeats a failed invalidation until it succeeds.
- * From its first write on, it is known as a writer of the cache. If its session then ends, other than by an orderly close of a client
- * that owes nothing, all processes drop the cache.
+ * During a change and for under two seconds after it, it is known as a writer of the cache. If its session then ends, other than by an
+ * orderly close of a client that has invalidated all its changes, all processes drop the cache.
  *
- * <p>Keys map to 256 stripes, by the hash of their {@linkplain KeyText text}. A process serves an entry only while it holds a cached,
- * shared lease on its stripe. Without the lease, a read calls the loader and stores nothing, so reads need no cluster. Writes do.
+ * <p>A writer sends the hash of its key's {@linkplain KeyText text} to all readers, and waits for their answers. A process serves entries
+ * only while it {@linkplain Builder#readerTimeout hears from the cluster}. Otherwise a read calls the loader and stores nothing, so reads need no cluster. Writes do.
  * Neither keys nor values go to the cluster. A key must not change after it was used, as in any map. Null is a value like any other. Safe for any number of threads.
  *
  * @param <K> the type of keys
@@ -54,7 +54,7 @@ public interface CoherentCache<K, V extends @Nullable Object> {
 
     /**
      * Returns the value, from this loader if necessary. The loader runs in the calling thread, and may use the cache. Threads that
-     * miss the same key share a load, so a loader must not wait for another thread that reads its key. The loader's exceptions reach its caller, checked ones in a {@link
+     * miss the same key share a load, but load by themselves after waiting for 30 s. The loader's exceptions reach its caller, checked ones in a {@link
      * java.util.concurrent.CompletionException}. No failure of the cluster does.
      *
      * @throws IllegalArgumentException if the key has no {@linkplain KeyText text}
@@ -68,20 +68,21 @@ public interface CoherentCache<K, V extends @Nullable Object> {
     /** Looks a key up, for a caller that loads the value itself after a miss. */
     Lookup<V> lookup(K key);
 
-    /** Like {@link #lookup}, but never blocks. It asks for a missing lease in the background, and that miss can store nothing. */
+    /** Like {@link #lookup}, but does not even wait for the {@linkplain Builder#readWait start}. */
     Lookup<V> lookupNow(K key);
 
     // ---- writing
 
     /**
      * Runs an action that changes the data of a key, while no process serves the key. The action must commit its change. If it throws
-     * an exception, the key is invalidated all the same. Meanwhile other writes of the stripe wait, and its reads call the loader.
+     * an exception, the key is invalidated all the same. Keys map to 256 stripes. Meanwhile other updates of the key's
+     * stripe wait, and its misses store nothing.
      *
      * <p>The action may use the cache; its reads store nothing. A write inside it can meet another thread's, even with other keys, and
      * get a {@link DeadlockException}. {@link #updateAll} avoids that.
      *
      * @throws WhatnotException if the lease was not granted, and the action has not run. With the code LEASE_LOST and the outcome
-     *     UNKNOWN, the action has run, but the lease was lost and the key could not be invalidated again. The process keeps trying
+     *     UNKNOWN, the action has run, but the lease or the cluster was lost, and the key could not be invalidated again. The process keeps trying
      * @throws InterruptedException if interrupted before the action began
      */
     <E extends Exception> void update(K key, Action<E> action) throws E, InterruptedException;
@@ -90,7 +91,7 @@ public interface CoherentCache<K, V extends @Nullable Object> {
     <T extends @Nullable Object, E extends Exception> T update(K key, LeasedAction<T, E> action)
             throws E, InterruptedException;
 
-    /** Like {@link #update(Object, Action)}, for several keys. With more than 16 stripes, it locks the whole cache meanwhile. */
+    /** Like {@link #update(Object, Action)}, for several keys. With more than 15 stripes, it locks all of them meanwhile. */
     <E extends Exception> void updateAll(Collection<? extends K> keys, Action<E> action) throws E, InterruptedException;
 
     /**
@@ -101,15 +102,20 @@ public interface CoherentCache<K, V extends @Nullable Object> {
      */
     void invalidate(K key);
 
-    /** Like {@link #invalidate}, for several keys. */
+    /** Like {@link #invalidate}, for several keys. More than 10,000 empty the cache. {@link InvalidationBatch} takes several caches. */
     void invalidateAll(Collection<? extends K> keys);
+
+    /** Like {@link #invalidate}, for all keys of a {@linkplain Builder#groupBy group}. It costs as much as one key. */
+    default void invalidateGroup(Object group) {
+        invalidateAll();
+    }
 
     /** Like {@link #invalidate}, for all keys. */
     void invalidateAll();
 
     /**
      * Like {@link #invalidateAll(Collection)}, without blocking. The future fails at once if the client knows that it is cut off, or
-     * if 1,000 such calls are running; the process keeps trying then, too. Cancelling the future stops nothing.
+     * if it has 1,000 such calls running; the process keeps trying then, too. Cancelling the future stops nothing.
      */
     default CompletableFuture<Void> invalidateAllAsync(Collection<? extends K> keys) {
         return CompletableFuture.runAsync(() -> invalidateAll(keys));
@@ -122,7 +128,7 @@ public interface CoherentCache<K, V extends @Nullable Object> {
 
     /**
      * Announces a change of the data that you will {@link #invalidate} afterwards. Then all processes drop the cache if this one dies
-     * or is closed in between. It locks nothing, and sends a request only once in a session. {@link #update} needs no announcement.
+     * or is closed in between. It locks nothing, and sends no request if the last change was less than a second ago. {@link #update} needs no announcement.
      *
      * <pre>{@code
      * try (CoherentCache.Change change = products.announceChange()) {
@@ -143,7 +149,7 @@ public interface CoherentCache<K, V extends @Nullable Object> {
     /** A change of the data that was {@linkplain #announceChange announced}. */
     interface Change extends AutoCloseable {
         /**
-         * Completes when the cluster knows this process as a writer; mostly it does already. It has failed with a {@link
+         * Completes when the cluster knows this process as a writer. It has failed with a {@link
          * WhatnotException} if the client knows that it is cut off. Don't commit then.
          */
         CompletableFuture<Void> known();
@@ -230,7 +236,7 @@ public interface CoherentCache<K, V extends @Nullable Object> {
      *
      * @param hits the reads that got a stored value
      * @param misses all other reads
-     * @param loadsWithoutLease the misses that could store nothing: during a write of the stripe, or without the cluster
+     * @param loadsWithoutLease the misses that could store nothing: during an update of the stripe, or without the cluster
      * @param droppedStripes how often the process dropped a whole stripe, because it could not learn which keys were written
      * @param size the approximate number of entries, including outdated ones that are not yet replaced or evicted
      */
@@ -242,7 +248,7 @@ public interface CoherentCache<K, V extends @Nullable Object> {
     }
 
     /**
-     * The options of a cache. Only {@link #keyText} must be the same in all processes.
+     * The options of a cache. Only {@link #keyText} and {@link #groupBy} must be the same in all processes.
      *
      * @param <K> the most general type of keys
      */
@@ -272,8 +278,8 @@ public interface CoherentCache<K, V extends @Nullable Object> {
         }
 
         /**
-         * How long a read waits for the lease of its stripe, before it loads without one. After a wait in vain, reads don't wait until
-         * the cluster has granted a lease again. 0 to a day. Default: 50 ms.
+         * How long the first reads wait for the cache to subscribe, so that they can store their values. Later reads never wait. 0 to a
+         * day. Default: 50 ms.
          */
         public Builder<K> readWait(Duration time) {
             settings.readWait(time);
@@ -281,12 +287,32 @@ public interface CoherentCache<K, V extends @Nullable Object> {
         }
 
         /**
-         * How long a write waits for readers and other writers. A crashed reader delays it until the reader's session ends. 1 ms to a
+         * How long a write waits for readers and other writers. Keep it above the {@link #readerTimeout}. 1 ms to a
          * day. Default: a minute.
          */
         public Builder<K> writeWait(Duration time) {
             settings.writeWait(time);
             return this;
+        }
+
+        /**
+         * How long this process serves entries without hearing from the cluster. If it dies or freezes, it delays the writes of others
+         * for so long. In a longer outage, reads call the loader. The session's ttl limits it too. 500 ms to an hour. Default: 2.5 s.
+         */
+        public Builder<K> readerTimeout(Duration time) {
+            settings.readerTimeout(time);
+            return this;
+        }
+
+        /**
+         * Puts each key into the group that the function names, such as its tenant, or into none for null. {@link #invalidateGroup}
+         * then drops a whole group. A name needs a {@linkplain KeyText#of text}. Call it again to put keys into further groups. A process
+         * that has no such function drops all its entries for any group.
+         */
+        @SuppressWarnings("unchecked") // the built cache takes only such keys
+        public <T extends K> Builder<T> groupBy(Function<T, ? extends @Nullable Object> group) {
+            settings.groupBy((Function<Object, ? extends @Nullable Object>) group);
+            return (Builder<T>) this;
         }
 
         /** Gives keys their text. Equal keys must have the same text in all processes and versions. Default: {@link KeyText#of}. */

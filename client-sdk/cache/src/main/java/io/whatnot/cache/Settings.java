@@ -3,6 +3,8 @@ package io.whatnot.cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.whatnot.client.Namespace;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,8 @@ final class Settings {
     long maximumSize = 10_000;
     Duration readWait = Duration.ofMillis(50);
     Duration writeWait = Duration.ofMinutes(1);
+    Duration readerTimeout = Duration.ofMillis(2_500);
+    final List<Function<Object, ? extends @Nullable Object>> groupings = new ArrayList<>();
     Function<Object, String> keyText = KeyText::of;
 
     private @Nullable Duration expireAfterWrite;
@@ -54,6 +58,17 @@ final class Settings {
         boolean isInRange = time.compareTo(Duration.ofMillis(1)) >= 0 && time.compareTo(WAIT_MAX) <= 0;
         require(isInRange, "writeWait", time, "from 1 ms to a day");
         writeWait = time;
+    }
+
+    void readerTimeout(Duration time) {
+        Objects.requireNonNull(time, "readerTimeout is null");
+        boolean isInRange = time.compareTo(Duration.ofMillis(500)) >= 0 && time.compareTo(Duration.ofHours(1)) <= 0;
+        require(isInRange, "readerTimeout", time, "from 500 ms to an hour");
+        readerTimeout = time;
+    }
+
+    void groupBy(Function<Object, ? extends @Nullable Object> group) {
+        groupings.add(Objects.requireNonNull(group, "the function of groupBy is null"));
     }
 
     void keyText(Function<Object, String> text) {

@@ -6,11 +6,11 @@ import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.coherence.Coherence;
-import io.whatnot.client.internal.coherence.KeyHash;
-import io.whatnot.client.internal.coherence.Writing.Update;
+import io.whatnot.client.internal.coherence.Update;
+import io.whatnot.client.internal.coherence.WriteSet;
+import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.ErrorCode;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -26,42 +26,39 @@ final class Writer {
             ? caller.writer()
             : "cache-" + Long.toHexString(ThreadLocalRandom.current().nextLong());
 
-    private final Coherence cache;
-    private final @Nullable List<KeyHash> keys;
     private final Duration wait;
 
-    /** @param keys null for all */
-    Writer(Coherence cache, @Nullable List<KeyHash> keys, Duration wait) {
-        this.cache = cache;
-        this.keys = keys;
+    Writer(Duration wait) {
         this.wait = wait;
     }
 
-    void invalidate() {
-        Errors.awaitUninterruptibly(cache.writing().invalidate(keys, owner, wait));
+    void invalidate(WriteSet writes) {
+        Errors.awaitUninterruptibly(writes.invalidate(owner, wait));
     }
 
     /** A copy, so that a caller who cancels it stops nothing. */
-    CompletableFuture<Void> invalidateAsync() {
-        return cache.writing().invalidateOrOwe(keys, owner, wait).copy();
+    CompletableFuture<Void> invalidateAsync(WriteSet writes) {
+        return writes.invalidateUnattended(owner, wait).copy();
     }
 
-    <T extends @Nullable Object, E extends Exception> T update(LeasedAction<T, E> action)
-            throws E, InterruptedException {
+    <T extends @Nullable Object, E extends Exception> T update(
+            Coherence cache, CacheKeys keys, LeasedAction<T, E> action) throws E, InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        Update write = cache.writing().update(keys, owner, wait);
+        Update write = cache.update(keys, owner, wait);
         LeaseContext lease = Errors.awaitOrClose(write.ready(), unused -> write.finish());
-        try (Running running = new Running(write)) { // so a failure to finish does not hide that of the action
+        try (Running running = new Running(cache, write)) { // so a failure to finish does not hide that of the action
             return running.run(action, lease);
         }
     }
 
     private final class Running implements AutoCloseable {
+        private final Coherence cache;
         private final Update write;
 
-        Running(Update write) {
+        Running(Coherence cache, Update write) {
+            this.cache = cache;
             this.write = write;
         }
 
@@ -81,7 +78,7 @@ final class Writer {
                         ErrorCode.LEASE_LOST,
                         Outcome.UNKNOWN,
                         "an update of " + cache
-                                + " has run, but lost its lease, so other processes may serve the old value until"
+                                + " has run, but lost its lease or its cluster, so other processes may serve the old value until"
                                 + " the key is invalidated. This process keeps trying while its client is open; to wait for it, call invalidate. Its first attempt failed: "
                                 + why.explanation());
                 failure.initCause(why);

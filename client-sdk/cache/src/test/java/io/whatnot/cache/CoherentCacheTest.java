@@ -35,7 +35,7 @@ final class CoherentCacheTest extends Processes {
 
     @Test
     void invalidateAllDropsEveryKey() {
-        writer.invalidateAll(); // there are no notes yet
+        writer.invalidateAll(); // there is no reader yet
         List.of(KEY, 1L).forEach(reader::get);
         change(KEY);
         change(1L);

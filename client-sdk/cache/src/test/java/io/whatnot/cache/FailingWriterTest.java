@@ -9,7 +9,6 @@ import io.whatnot.client.WhatnotException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -28,16 +27,11 @@ final class FailingWriterTest extends Processes {
         return readerClient.namespace("shop").children(WRITERS);
     }
 
-    /** Watches are ordered, so the reader has then heard of all that the writers did before. */
-    private void awaitEventsOfReader() throws Exception {
-        CompletableFuture<Void> heard = new CompletableFuture<>();
-        Namespace shop = readerClient.namespace("shop");
-        shop.watch("/mark")
-                .start((at, events) -> heard.complete(null))
-                .started()
-                .get();
-        shop.register("/mark");
-        heard.get();
+    /** Changes are ordered, so the reader has then heard of all that the writers did before. */
+    private void awaitEventsOfReader() {
+        CoherentCache<Long, String> mark =
+                CoherentCache.in(readerClient.namespace("shop"), "/mark").build(key -> "");
+        until(() -> mark.get(KEY).equals(mark.getIfPresent(KEY)));
     }
 
     private void cutOffUntilItKnows() {
@@ -101,7 +95,7 @@ final class FailingWriterTest extends Processes {
 
     @Test
     void aWriterRegistersAgainInItsNextSessionAndAfterALossOfMemory() throws Exception {
-        announced().close();
+        announced();
         Object first = writers();
         cluster.expire(writerClient);
         passUntil(() -> writers().size() == 1 && !writers().equals(first));
@@ -165,7 +159,7 @@ final class FailingWriterTest extends Processes {
                 .forEach(key ->
                         assertThat(writer.invalidateAllAsync(List.of(key))).isCompletedExceptionally());
         cluster.heal(writerClient);
-        passUntil(() -> !readerClient.namespace("shop").exists("/products/coherent-cache/notes"));
+        passUntil(() -> reader.stats().droppedStripes() > 0);
         assertThat(reader.getIfPresent(KEY)).isNull();
     }
 

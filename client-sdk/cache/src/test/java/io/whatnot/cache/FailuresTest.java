@@ -8,7 +8,6 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.ErrorCode;
-import io.whatnot.core.model.Scope;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
@@ -56,7 +55,7 @@ final class FailuresTest extends Processes {
     }
 
     @Test
-    void withoutTheClusterOneReadWaitsAndNotOneForEachStripe() {
+    void withoutTheClusterOnlyTheFirstReadWaits() {
         cluster.partition(readerClient);
         CoherentCache<Long, String> cache =
                 builder(readerClient).readWait(Duration.ofMillis(20)).build(this::load);
@@ -116,17 +115,17 @@ final class FailuresTest extends Processes {
     private void loseAndLetTheReaderLoad(LeaseContext lease) throws Exception {
         cluster.expire(writerClient);
         passUntil(() -> !lease.isHeld());
-        inThread(() -> reader.get(KEY)).get();
-        assertThat(reader.getIfPresent(KEY)).isEqualTo("old");
+        until(() -> inThread(() -> reader.get(KEY)).get().equals(reader.getIfPresent(KEY)));
     }
 
     @Test
-    void aLossOfMemoryWithTheNoteOfAWriteDropsTheStripe() throws Exception {
+    void aLossOfMemoryEmptiesTheCache() throws Exception {
         reader.get(KEY);
         writer.update(KEY, () -> change(KEY));
 
         cluster.loseMemory();
 
+        passUntil(() -> !reader.lookupNow(NEIGHBOUR).canStore());
         passUntil(() -> reader.lookupNow(NEIGHBOUR).canStore());
         assertThat(reader.get(KEY)).isEqualTo("new");
         assertThat(reader.stats().droppedStripes()).isEqualTo(1);
@@ -144,7 +143,7 @@ final class FailuresTest extends Processes {
     }
 
     @Test
-    void entriesOutliveALeaseThatWasReleasedAsIdle() throws InterruptedException {
+    void aCacheThatIsSeldomReadKeepsItsHits() {
         NamespaceManager client = cluster.client("idle", options -> options.cachedLeases(10, Duration.ofSeconds(1)));
         CoherentCache<Long, String> cache = builder(client).build(this::load);
         cache.get(KEY);
@@ -152,8 +151,7 @@ final class FailuresTest extends Processes {
 
         cluster.pass(Duration.ofSeconds(3));
 
-        assertThat(client.namespace("shop").locks("/", Scope.PREFIX).held()).isEmpty();
-        assertThat(cache.lookup(NEIGHBOUR).isUnwrittenSince(loaded)).isTrue(); // the notes bridge the gap
+        assertThat(cache.lookup(NEIGHBOUR).isUnwrittenSince(loaded)).isTrue();
         assertThat(cache.getIfPresent(KEY)).isEqualTo("old");
     }
 }

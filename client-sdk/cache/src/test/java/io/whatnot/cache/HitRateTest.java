@@ -7,7 +7,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Counts what writes cost the readers of a large cache. docs/caching.md has the figures that it prints. */
+/** Counts what writes cost the readers of a large cache. docs/cache-rules.md has the figures that it prints. */
 @Tag("slow")
 final class HitRateTest extends Processes {
     private static final int KEYS = 1_000_000;
@@ -30,6 +30,6 @@ final class HitRateTest extends Processes {
         LongStream.range(0, KEYS).forEach(cache::get);
         double droppedPerWrite = (double) (cache.stats().misses() - KEYS) / WRITES;
         System.out.printf("hit rate %.4f, %.2f entries dropped by a write%n", hitRate, droppedPerWrite);
-        assertThat(droppedPerWrite).isBetween(0.9, 2.0);
+        assertThat(droppedPerWrite).isBetween(0.9, 1.2);
     }
 }

@@ -36,7 +36,7 @@ final class LoaderTest extends Processes {
             thread.complete(Thread.currentThread());
             return reader.get(KEY);
         });
-        until(() -> reader.stats().misses() == 2 && thread.join().getState() == Thread.State.WAITING);
+        until(() -> reader.stats().misses() == 2 && thread.join().getState() == Thread.State.TIMED_WAITING);
         return value;
     }
 

@@ -8,12 +8,14 @@ import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Value;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.assertj.core.util.introspection.FieldSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A client that could not keep a lease for each stripe takes one for a whole cache. */
+/** A client needs one lease for each cache that it reads, and only while the application has that cache. */
 final class ManyCachesTest extends Processes {
     private final Namespace shop = writerClient.namespace("shop");
 
@@ -42,31 +44,50 @@ final class ManyCachesTest extends Processes {
     }
 
     @Test
-    void aWriteCostsAReaderOfTheWholeCacheOneLeaseAndOneEntry() throws Exception {
-        NamespaceManager crowded = cluster.client("crowded", options -> options.cachedLeases(8, Duration.ofMinutes(1)));
-        CoherentCache<Long, String> cache =
-                builder(crowded).maximumSize(1_000_000).build(this::load);
-        readAll(cache);
-        writer.update(KEY, () -> change(KEY));
-        until(() -> shop.locks("/products/coherent-cache/stripes/" + stripeOf(KEY), Scope.PREFIX)
-                .held()
-                .isEmpty());
-        loads.clear();
+    @Tag("slow")
+    void tenThousandCachesThatComeAndGoLeaveNothingInTheSession() throws Exception {
+        Namespace own = readerClient.namespace("shop");
+        for (int number = 0; number < 10_000; number++) {
+            CoherentCache<Long, String> cache = CoherentCache.in(own, "/tenants/" + number)
+                    .readWait(Duration.ofMinutes(1))
+                    .build(key -> "value");
+            if (!cache.get(KEY).equals(cache.getIfPresent(KEY))) { // a full session has released all its idle leases
+                passUntil(() -> cache.get(KEY).equals(cache.getIfPresent(KEY)));
+            }
+            cache.invalidate(KEY);
+            assertThat(cache.getIfPresent(KEY)).isNull();
+        }
+        passUntil(() -> {
+            System.gc();
+            return FieldSupport.extraction()
+                            .fieldValue("caches.caches", Map.class, own)
+                            .size()
+                    == 1; // that of the field
+        });
+        until(() -> shop.locks("/", Scope.PREFIX).held().isEmpty());
+        assertThat(shop.children("/tenants/9999/coherent-cache/writers")).isEmpty();
+    }
 
-        long before = revision();
-        readAll(cache);
-        assertThat(revision() - before).isLessThan(10);
-        assertThat(loads).containsExactly(KEY);
-        assertThat(cache.get(KEY)).isEqualTo("new");
+    @Test
+    void aCacheThatLosesItsLeaseToAnotherMissesNoWriteAndKeepsItsOtherEntries() {
+        NamespaceManager crowded = cluster.client("crowded", options -> options.cachedLeases(1, Duration.ofMinutes(1)));
+        CoherentCache<Long, String> cache = builder(crowded).build(this::load);
+        CoherentCache<Long, String> other =
+                CoherentCache.in(crowded.namespace("shop"), "/other").build(this::load);
+        List.of(KEY, NEIGHBOUR).forEach(cache::get);
+        passUntil(() -> other.get(KEY).equals(other.getIfPresent(KEY)));
+
+        writer.invalidate(KEY);
+        passUntil(() -> cache.getIfPresent(NEIGHBOUR) != null);
+        assertThat(cache.getIfPresent(KEY)).isNull();
     }
 
     @Test
     void aRunningWriteOfOneStripeLeavesItsReaderTheOthers() throws Exception {
-        NamespaceManager crowded = cluster.client("crowded", options -> options.cachedLeases(8, Duration.ofMinutes(1)));
-        CoherentCache<Long, String> cache = builder(crowded).build(this::load);
-        readAll(cache);
+        readAll(reader);
         writer.update(
                 KEY,
-                () -> assertThat(inThread(() -> cache.getIfPresent(999L)).get()).isEqualTo("old"));
+                () -> assertThat(inThread(() -> reader.getIfPresent(999L)).get())
+                        .isEqualTo("old"));
     }
 }

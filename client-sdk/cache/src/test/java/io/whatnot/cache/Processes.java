@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 
-/** A reader and a writer that cache one database. Reads wait for their leases, so that the tests can count loads. */
+/** A reader and a writer that cache one database. Reads wait for the start, and a slow machine costs no hits, so that the tests can count loads. */
 @Timeout(120)
 abstract class Processes {
     static final long KEY = 42;
@@ -29,7 +29,6 @@ abstract class Processes {
             .toList();
 
     static final long NEIGHBOUR = NEIGHBOURS.get(0);
-    static final String NOTES = "/products/coherent-cache/notes/" + stripeOf(KEY);
 
     final LocalCluster cluster = new LocalCluster();
     final Map<Long, String> database = new ConcurrentHashMap<>();
@@ -45,7 +44,9 @@ abstract class Processes {
     }
 
     static CoherentCache.Builder<Object> builder(NamespaceManager client) {
-        return CoherentCache.in(client.namespace("shop"), "/products").readWait(Duration.ofMinutes(1));
+        return CoherentCache.in(client.namespace("shop"), "/products")
+                .readWait(Duration.ofMinutes(1))
+                .readerTimeout(Duration.ofMinutes(1));
     }
 
     static int stripeOf(long key) {

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.whatnot.cache.CoherentCache.Stats;
+import io.whatnot.spring.cache.NamedCache;
 import java.util.function.ToDoubleFunction;
 
 /** Publishes the counts of each cache, from its first use on. */
@@ -30,7 +31,10 @@ final class CacheMetrics implements MeterBinder {
         counter("whatnot.cache.misses.unleased", cache, Stats::loadsWithoutLease)
                 .description("Misses that could store nothing, because this process had no lease")
                 .register(registry);
-        FunctionCounter.builder("whatnot.cache.misses.unproven", cache, NamedCache::unproven)
+        FunctionCounter.builder(
+                        "whatnot.cache.misses.unproven",
+                        cache,
+                        same -> same.core().unproven())
                 .tag("cache", cache.name())
                 .description(
                         "Misses that stored nothing, because their transaction or session might be older than the lease")

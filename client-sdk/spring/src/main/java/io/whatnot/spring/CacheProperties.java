@@ -2,6 +2,7 @@ package io.whatnot.spring;
 
 import io.whatnot.cache.CoherentCache;
 import io.whatnot.client.Namespace;
+import io.whatnot.spring.cache.GroupExpression;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param enabled Whether the application gets a coherent CacheManager. Needs whatnot.namespace and io.whatnot:whatnot-cache.
  * @param cachesMax How many caches the application may use.
- * @param waitingMax How many callers may wait for evictions that take longer than three seconds. Keep it below the size of the
+ * @param waitingMax How many callers may wait for evictions that take longer than six seconds. Keep it below the size of the
  *     connection pool.
  * @param defaults The options of all caches.
  * @param caches The options of single caches, by their names.
@@ -35,8 +36,10 @@ record CacheProperties(
      * @param maximumSize The most entries in each process. Default: 10000.
      * @param expireAfterWrite How long after its load an entry is dropped. Default: never.
      * @param expireAfterAccess How long after its last use an entry is dropped. Default: never.
-     * @param readWait How long a miss waits for its lease, before it loads a value that is not stored. Default: 50ms.
+     * @param readWait How long the first reads wait for the cache to start, so that they can store their values. Default: 50ms.
      * @param writeWait How long an eviction waits for other processes. Default: 1m.
+     * @param readerTimeout How long this process serves entries without hearing from the cluster, and so delays others if it dies. Default: 2500ms.
+     * @param groupBy An expression on the key that names its group, such as [0] for the first of several arguments. Default: none.
      * @param storeByCopy Whether values are kept serialized, so that each reader gets a copy. Default: false.
      */
     record Options(
@@ -45,6 +48,8 @@ record CacheProperties(
             @Nullable Duration expireAfterAccess,
             @Nullable Duration readWait,
             @Nullable Duration writeWait,
+            @Nullable Duration readerTimeout,
+            @Nullable String groupBy,
             @Nullable Boolean storeByCopy) {
         private void applyTo(CoherentCache.Builder<Object> builder, String prefix) {
             set(prefix + ".maximum-size", maximumSize, builder::maximumSize);
@@ -52,6 +57,11 @@ record CacheProperties(
             set(prefix + ".expire-after-access", expireAfterAccess, builder::expireAfterAccess);
             set(prefix + ".read-wait", readWait, builder::readWait);
             set(prefix + ".write-wait", writeWait, builder::writeWait);
+            set(prefix + ".reader-timeout", readerTimeout, builder::readerTimeout);
+            set(
+                    prefix + ".group-by",
+                    groupBy,
+                    text -> builder.groupBy(new GroupExpression(prefix + ".group-by", text)));
         }
 
         private static <T> void set(String property, @Nullable T value, Consumer<T> option) {

@@ -1,5 +1,6 @@
 package io.whatnot.spring;
 
+import io.whatnot.spring.cache.CacheCalls;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.cache.interceptor.BeanFactoryCacheOperationSourceAdvisor;
 import org.springframework.cache.interceptor.CacheInterceptor;

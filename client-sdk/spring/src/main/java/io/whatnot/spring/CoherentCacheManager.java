@@ -1,7 +1,13 @@
 package io.whatnot.spring;
 
 import io.whatnot.cache.CoherentCache;
+import io.whatnot.cache.internal.WaitLimit;
 import io.whatnot.client.Namespace;
+import io.whatnot.spring.cache.Adapter;
+import io.whatnot.spring.cache.CacheAnnotations;
+import io.whatnot.spring.cache.NamedCache;
+import io.whatnot.spring.cache.SpringKeyText;
+import io.whatnot.spring.cache.SpringTransactions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -23,7 +29,6 @@ import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
-import org.springframework.util.ClassUtils;
 
 /**
  * Makes Spring's caches {@linkplain CoherentCache coherent}: when an eviction has returned in one process, no process serves a value
@@ -32,13 +37,13 @@ import org.springframework.util.ClassUtils;
  * <p><b>Only loads store values:</b> {@code @Cacheable}, and the methods of {@link Cache} that take a loader. {@code @CachePut}, {@code
  * put} and {@code putIfAbsent} evict the key in all processes, because nothing proves that their value is the latest. A call returns,
  * and its future or publisher completes, when its evictions are done. Reads of futures and publishers never block, so they store
- * nothing until the lease that they ask for has arrived. Without Spring Boot, also declare a {@link CoherentCacheAdvice}.
+ * nothing until the cache has started. Without Spring Boot, also declare a {@link CoherentCacheAdvice}.
  *
  * <p><b>Failures</b> go to the application's {@link CacheErrorHandler}, as a {@link io.whatnot.client.WhatnotException}. A process that
  * knows that its evictions would fail tells that before the commit, so the default handler rolls the change back. An eviction that
- * fails later is repeated until it succeeds. If a process that has evicted from a cache dies, all others drop that cache.
+ * fails later is repeated until it succeeds. If a process dies during a change, or just after it, all others drop that cache.
  *
- * <p><b>In a transaction,</b> evictions run at its end, also after a rollback. Until then its thread does not read these keys from the
+ * <p><b>In a transaction,</b> evictions run together at its end, also after a rollback. Until then its thread does not read these keys from the
  * cache. Loaded values are stored after the commit, if no eviction can have come since the transaction began. The manager learns that
  * time from the transaction managers that are beans; in other transactions, and in reactive ones, it stores nothing.
  * The same holds for a persistence context that outlasts transactions ({@code spring.jpa.open-in-view}), whose age the starter takes from
@@ -46,18 +51,16 @@ import org.springframework.util.ClassUtils;
  * stores nothing.
  *
  * <p><b>Keys</b> may be of any class. Those without a {@linkplain io.whatnot.cache.KeyText text} are evicted with all others. Arguments in a
- * {@code SimpleKey} count one by one, and may be arrays.
+ * {@code SimpleKey} count one by one, and may be arrays. Evicting a {@link io.whatnot.cache.KeyGroup} evicts all its keys.
  */
 public final class CoherentCacheManager implements CacheManager, BeanFactoryAware, SmartInitializingSingleton {
     private static final int CACHES_MAX_DEFAULT = 100;
-    static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent(
-            "org.springframework.transaction.TransactionManager", CoherentCacheManager.class.getClassLoader());
 
     private final Namespace namespace;
     private final int cachesMax;
     private final BiConsumer<String, CoherentCache.Builder<Object>> options;
     private final NamedCache.Shared shared = new NamedCache.Shared(
-            HAS_TRANSACTIONS ? SpringTransactions::current : () -> null, this::errorHandler, new Patience());
+            Adapter.HAS_TRANSACTIONS ? SpringTransactions::current : () -> null, this::errorHandler, new WaitLimit());
 
     private final Map<String, NamedCache> caches = new ConcurrentHashMap<>();
     private final List<Consumer<NamedCache>> listeners = new ArrayList<>();
@@ -103,7 +106,7 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
     }
 
     /**
-     * How many callers may wait for evictions that take longer than three seconds. Each holds a thread, and mostly a connection, so
+     * How many callers may wait for evictions that take longer than six seconds. Each holds a thread, and mostly a connection, so
      * keep it below the size of the database's pool. Further changes of such a cache are refused. Default: 4.
      */
     public void waitingMax(int callers) {
@@ -111,7 +114,7 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
             throw new IllegalArgumentException(
                     "the limit of waiting callers is " + callers + ", but must be 0 or more");
         }
-        shared.patience().waitingMax(callers);
+        shared.waitLimit().waitingMax(callers);
     }
 
     private CacheErrorHandler errorHandler() {
@@ -130,12 +133,7 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
     @Override
     public Cache getCache(String name) {
         NamedCache cache = caches.get(name);
-        NamedCache named = cache != null ? cache : create(name);
-        CacheCall call = CacheCall.resolving();
-        if (call != null) {
-            call.uses(named);
-        }
-        return named.handle(call);
+        return (cache != null ? cache : create(name)).handle();
     }
 
     private synchronized NamedCache create(String name) {
@@ -190,7 +188,7 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
     /** For Spring: begins to listen to the transaction managers. */
     @Override
     public void afterSingletonsInstantiated() {
-        if (HAS_TRANSACTIONS && beans != null) {
+        if (Adapter.HAS_TRANSACTIONS && beans != null) {
             SpringTransactions.listenToManagers(beans);
         }
         if (beans instanceof ConfigurableListableBeanFactory listable) {

@@ -2,6 +2,7 @@ package io.whatnot.spring;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.whatnot.client.Namespace;
+import io.whatnot.spring.cache.RequestStartFilter;
 import java.util.List;
 import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.ListableBeanFactory;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.whatnot.cache.CoherentCache;
+import io.whatnot.cache.KeyGroup;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -18,6 +19,7 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.util.ClassUtils;
@@ -106,6 +108,30 @@ final class CachePropertiesTest {
                 });
     }
 
+    @Test
+    void keysAreGroupedByAnExpression() {
+        record Order(String tenant, int number) {}
+        enabled.withPropertyValues(
+                        "whatnot.cache.defaults.read-wait=1m",
+                        "whatnot.cache.defaults.reader-timeout=1m",
+                        "whatnot.cache.caches.pages.group-by=[0]",
+                        "whatnot.cache.caches.orders.group-by=tenant")
+                .run(context -> {
+                    CacheManager caches = context.getBean(CacheManager.class);
+                    assertGrouped(caches.getCache("pages"), new SimpleKey("ann", 1), new SimpleKey("bob", 1));
+                    assertGrouped(caches.getCache("orders"), new Order("ann", 1), new Order("bob", 1));
+                    assertThatThrownBy(() -> caches.getCache("orders").get(1))
+                            .hasMessageContainingAll("whatnot.cache.caches.orders.group-by", "java.lang.Integer");
+                });
+    }
+
+    private static void assertGrouped(Cache cache, Object ofAnn, Object ofBob) {
+        List.of(ofAnn, ofBob).forEach(key -> cache.get(key, () -> "old"));
+        cache.evict(KeyGroup.of("ann"));
+        assertThat(cache.get(ofAnn)).isNull();
+        assertThat(cache.get(ofBob)).isNotNull();
+    }
+
     private static String secondRead(Cache cache) {
         cache.get(1, () -> "first");
         return String.valueOf(cache.get(1, () -> "second"));
@@ -117,6 +143,9 @@ final class CachePropertiesTest {
             caches-max=0                    | whatnot.cache.caches-max is 0, but must be at least 1
             defaults.maximum-size=-1        | whatnot.cache.defaults.maximum-size is wrong: maximumSize
             caches.products.write-wait=0s   | whatnot.cache.caches.products.write-wait is wrong: writeWait
+            defaults.reader-timeout=3       | whatnot.cache.defaults.reader-timeout is wrong: readerTimeout
+            caches.pages.group-by=#tenant   | has a variable, but sees only the key
+            caches.pages.group-by=[0        | is no expression of SpEL
             maximum-size=5                  | [whatnot.cache.maximum-size] were left unbound
             enabled=ture                    | whatnot.cache.enabled
             """)

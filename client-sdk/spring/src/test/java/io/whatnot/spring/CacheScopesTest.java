@@ -2,6 +2,7 @@ package io.whatnot.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.spring.cache.RequestStart;
 import io.whatnot.testing.LocalCluster;
 import io.whatnot.testing.LocalClusterExtension;
 import jakarta.persistence.EntityManager;
@@ -94,7 +95,7 @@ final class CacheScopesTest {
             elsewhere(() -> assertThat(b.read("other", "new")).isEqualTo("new"));
         });
         assertThat(a.read(KEY, "new")).isEqualTo("new");
-        a.caches.forEachCache(cache -> assertThat(cache.unproven()).isEqualTo(2));
+        a.caches.forEachCache(cache -> assertThat(cache.core().unproven()).isEqualTo(2));
     }
 
     @ParameterizedTest
@@ -159,7 +160,12 @@ final class CacheScopesTest {
         threads.forEach(Thread::start);
         for (int turn = 1; turn <= threads.size(); turn++) {
             while (loading.size() < turn
-                    || threads.stream().anyMatch(it -> it.isAlive() && it.getState() != Thread.State.WAITING)) {
+                    || threads.stream()
+                            .anyMatch(it -> it.isAlive()
+                                    && it.getState()
+                                            != (loading.contains(it)
+                                                    ? Thread.State.WAITING
+                                                    : Thread.State.TIMED_WAITING))) {
                 Thread.sleep(5);
             }
             assertThat(loading).hasSize(turn);

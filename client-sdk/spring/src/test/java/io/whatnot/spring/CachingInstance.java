@@ -40,7 +40,9 @@ final class CachingInstance implements AutoCloseable {
     CachingInstance(LocalCluster cluster, String name) {
         client = cluster.client(name);
         caches = new CoherentCacheManager(
-                client.namespace("shop"), 3, (cache, builder) -> builder.readWait(Duration.ofMinutes(1)));
+                client.namespace("shop"),
+                3,
+                (cache, builder) -> builder.readWait(Duration.ofMinutes(1)).readerTimeout(Duration.ofMinutes(1)));
         context.register(Caching.class, Catalog.class, CoherentCacheAdvice.class);
         context.registerBean(CoherentCacheManager.class, () -> caches);
         context.registerBean(Database.class, () -> database);

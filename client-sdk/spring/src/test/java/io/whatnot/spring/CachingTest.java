@@ -3,7 +3,9 @@ package io.whatnot.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whatnot.cache.internal.Evictions;
 import io.whatnot.client.WhatnotException;
+import io.whatnot.spring.cache.SpringKeyText;
 import io.whatnot.testing.LocalCluster;
 import io.whatnot.testing.LocalClusterExtension;
 import java.time.DayOfWeek;

@@ -17,7 +17,7 @@ import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.base.GatheringExecutor;
 import io.whatnot.client.internal.base.Owners;
 import io.whatnot.client.internal.base.RunningBodies.Finishing;
-import io.whatnot.client.internal.coherence.Sites;
+import io.whatnot.client.internal.coherence.CacheClient;
 import io.whatnot.client.internal.connection.ClusterView;
 import io.whatnot.client.internal.connection.StatusReader;
 import io.whatnot.client.internal.connection.WaitsReader;
@@ -71,7 +71,7 @@ public final class ClientManager implements NamespaceManager {
     private final WatchStream watches;
     private final Executor threads;
     private final RecipeContext recipes;
-    private final Sites caches;
+    private final CacheClient caches;
     private final Wire wire;
     private final InstantSource wallClock;
     private final ClusterView view;
@@ -128,7 +128,7 @@ public final class ClientManager implements NamespaceManager {
         this.keeper = leases.sessions();
         this.requests = new Requests(keeper, leases.uses(), view);
         this.watches = new WatchStream(context, wire, view, listeners, requests::newestSeen);
-        this.caches = new Sites(keeper, requests, leases::hasManyIdle);
+        this.caches = new CacheClient(keeper, requests, view);
         this.onNamespace = onNamespace;
         this.ownNamespaces = ownNamespaces;
         this.release = release;
@@ -268,7 +268,7 @@ public final class ClientManager implements NamespaceManager {
 
     private void leaveCaches() {
         try {
-            caches.leave().get(Sites.LEAVE_MILLIS, TimeUnit.MILLISECONDS);
+            caches.leave().get(CacheClient.LEAVE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (TimeoutException | ExecutionException e) {
@@ -330,7 +330,7 @@ public final class ClientManager implements NamespaceManager {
     CompletableFuture<Void> closeAsync() {
         Finishing bodies = context.bodies().close();
         return atMost(bodies.atMost().toMillis(), bodies.ended())
-                .thenCompose(ended -> atMost(Sites.LEAVE_MILLIS, caches.leave()))
+                .thenCompose(ended -> atMost(CacheClient.LEAVE_MILLIS, caches.leave()))
                 .thenCompose(left -> end())
                 .thenRun(this::letGo);
     }

@@ -23,7 +23,7 @@ import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.Durations;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.base.Owners;
-import io.whatnot.client.internal.coherence.Sites;
+import io.whatnot.client.internal.coherence.CacheClient;
 import io.whatnot.client.internal.connection.WaitsReader;
 import io.whatnot.client.internal.lease.ClientLeaseRequest;
 import io.whatnot.client.internal.lease.ClientPool;
@@ -70,7 +70,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 
 /** The client's implementation of a namespace. */
-final class ClientNamespace implements Namespace, Sites.Owner {
+final class ClientNamespace implements Namespace, CacheClient.Owner {
     private final ClientContext context;
     private final Requests requests;
     private final LeaseKeeper leases;
@@ -80,7 +80,7 @@ final class ClientNamespace implements Namespace, Sites.Owner {
     private final WaitsReader history;
     private final Listings listings;
     private final Saving saving;
-    private final Sites sites;
+    private final CacheClient caches;
     private final String name;
 
     ClientNamespace(
@@ -91,7 +91,7 @@ final class ClientNamespace implements Namespace, Sites.Owner {
             RecipeContext recipes,
             WaitsReader history,
             Saving saving,
-            Sites sites,
+            CacheClient caches,
             String name) {
         this.context = requests.context();
         this.requests = requests;
@@ -101,14 +101,14 @@ final class ClientNamespace implements Namespace, Sites.Owner {
         this.recipes = recipes;
         this.history = history;
         this.saving = saving;
-        this.sites = sites;
+        this.caches = caches;
         this.listings = new Listings(requests, name);
         this.name = name;
     }
 
     @Override
-    public Sites sites() {
-        return sites;
+    public CacheClient caches() {
+        return caches;
     }
 
     @Override

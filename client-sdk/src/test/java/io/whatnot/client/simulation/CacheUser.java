@@ -4,33 +4,47 @@ import static io.whatnot.client.simulation.CachingWorld.MILLI;
 
 import io.whatnot.client.Namespace;
 import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.coherence.Announcement;
+import io.whatnot.client.internal.coherence.CacheInsides;
 import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.Entry;
 import io.whatnot.client.internal.coherence.KeyHash;
-import io.whatnot.client.internal.coherence.Writing;
+import io.whatnot.client.internal.coherence.Update;
+import io.whatnot.client.internal.coherence.WriteSet;
 import io.whatnot.client.simulation.StalenessChecker.Loaded;
 import io.whatnot.client.simulation.Tally.Seen;
+import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.Target;
 import io.whatnot.core.testing.simulation.SimulatedProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One process's coherent cache: the real protocol over a map, with slow loads and slow changes. */
+/** One process's coherent cache: the real protocol over a map, with slow loads and slow changes. A second cache has pages, which load from it. */
 final class CacheUser {
     private static final List<KeyHash> KEYS =
             List.of(new KeyHash(0, 1), new KeyHash(0, 2), new KeyHash(1, 1), KeyHash.UNKNOWN);
-    /** More keys than the notes of a stripe can hold. */
+    /** They share the slots of the others. */
     private static final List<KeyHash> CROWD =
             IntStream.range(3, 40).mapToObj(bits -> new KeyHash(0, bits)).toList();
+
+    /** It has the first three keys. */
+    private static final long GROUP = new KeyHash(9, 9).asGroup();
+
+    /** It shows the row of the first key. */
+    private static final KeyHash PAGE = new KeyHash(5, 5);
 
     private static final Duration WAIT = Duration.ofSeconds(20);
 
@@ -38,6 +52,9 @@ final class CacheUser {
     private final StalenessChecker database;
     private final SimulatedProcess process;
     private final Coherence coherence;
+    private final Coherence pages;
+    private final boolean knowsGroups;
+    private final Set<KeyHash> lapsed = new HashSet<>();
     private final Map<KeyHash, Entry<Loaded>> entries = new HashMap<>();
 
     /** The changes whose invalidation has not succeeded, by their time. */
@@ -50,19 +67,16 @@ final class CacheUser {
     private record Unfinished(List<KeyHash> keys, boolean isKnown) {}
 
     /** @param isQuiet whether it is the cache that has only writes that fail. No later write hides a stale value there */
-    CacheUser(CachingWorld world, SimulatedProcess process, Namespace namespace, boolean isQuiet) {
+    CacheUser(
+            CachingWorld world, SimulatedProcess process, Namespace namespace, boolean isQuiet, SplittableRandom dice) {
         this.world = world;
         this.database = isQuiet ? world.quietDatabase : world.database;
         this.process = process;
-        this.coherence = new Coherence(
-                namespace, isQuiet ? "/quiet" : "/rows", 100, process::nanoTime, new Coherence.Listener() {
-                    @Override
-                    public void termBegan(boolean droppedStripe) {
-                        if (droppedStripe) {
-                            world.tally.count(Seen.DROPPED_STRIPES);
-                        }
-                    }
-                });
+        Duration timeout = Duration.ofMillis(dice.nextLong(500, 1_500));
+        String path = isQuiet ? "/quiet" : "/rows";
+        this.coherence = Coherence.of(namespace, path, 100, timeout, process::nanoTime);
+        this.pages = Coherence.of(namespace, path + "-pages", 100, timeout, process::nanoTime);
+        this.knowsGroups = dice.nextInt(4) != 0;
         world.caches.add(this);
     }
 
@@ -84,10 +98,12 @@ final class CacheUser {
         return dice.nextLong((kind == 0 ? 4_000 : kind < 4 ? 500 : 10) * MILLI);
     }
 
-    /** Records that the cache takes room in the session, for one target or two. */
+    /** Records that the cache takes room in the session, for the targets of an update. */
     private Attempt takeRoom() {
         String owner = process.name() + "/cache-" + world.attempts.size();
-        List<Target> targets = List.of(Target.element("/rows/0"), Target.element("/rows/1"));
+        List<Target> targets = IntStream.range(0, 4)
+                .mapToObj(number -> Target.element("/rows/" + number))
+                .toList();
         Attempt attempt = new Attempt(process, owner, targets, false, world.nanos());
         world.attempts.add(attempt);
         return attempt;
@@ -103,6 +119,7 @@ final class CacheUser {
     /** Gets some of the keys. */
     void read(SplittableRandom dice) {
         after(0, () -> KEYS.stream().filter(key -> dice.nextInt(3) != 0).forEach(key -> get(key, dice)));
+        after(0, this::getPage);
         after(0, () -> loadInTransaction(KEYS.get(dice.nextInt(KEYS.size())), dice));
     }
 
@@ -111,8 +128,8 @@ final class CacheUser {
         long beganNanos = process.nanoTime();
         Loaded value = database.load(key);
         after(duration(dice), () -> {
-            Entry<Loaded> fresh = coherence.beginLoad(key);
-            if (fresh != null && coherence.isUnwrittenSince(key, beganNanos)) {
+            Entry<Loaded> fresh = beginLoad(key);
+            if (fresh != null && fresh.isUnwrittenSince(beganNanos)) {
                 world.tally.count(Seen.SNAPSHOTS_STORED);
                 entries.put(key, fresh.fill(value));
                 serve(key);
@@ -125,32 +142,57 @@ final class CacheUser {
             world.tally.count(Seen.HITS);
             return;
         }
-        Attempt room = takeRoom();
-        CompletableFuture<Boolean> covered = coherence.cover(key).done();
-        covered.thenRun(() -> room.endedNanos = world.nanos());
-        CompletableFuture<Boolean> waited = covered.copy();
-        after(50 * MILLI, () -> waited.complete(false));
-        world.onAnswer(waited, (isCovered, failure) -> {
-            if (serve(key)) {
-                world.tally.count(Seen.HITS_AFTER_A_RECALL);
-            } else {
-                load(key, dice);
+        takeRoom().endedNanos = world.nanos();
+        CompletableFuture<Void> started = coherence.subscribe().copy();
+        after(50 * MILLI, () -> started.complete(null));
+        world.onAnswer(started, (nothing, failure) -> load(key, dice));
+    }
+
+    private @Nullable Entry<Loaded> beginLoad(KeyHash key) {
+        long[] groups = KEYS.indexOf(key) < 3 ? new long[] {GROUP} : new long[0];
+        return coherence.beginLoad(key, knowsGroups ? groups : null);
+    }
+
+    private void getPage() {
+        if (!serve(PAGE)) {
+            pages.subscribe();
+            Entry<Loaded> fresh = pages.beginLoad(PAGE, null);
+            KeyHash row = KEYS.get(0);
+            if (fresh != null && serve(row)) {
+                world.tally.count(Seen.NESTED_LOADS);
+                entries.put(
+                        PAGE,
+                        fresh.fill(Objects.requireNonNull(entries.get(row)).value()));
             }
-        });
+        }
+    }
+
+    /** The moment in which a page could load a row that is about to be dropped is short. */
+    private void getPagesForAWhile() {
+        peers().forEach(cache ->
+                LongStream.range(0, 40).forEach(step -> cache.after(step * MILLI / 2, cache::getPage)));
     }
 
     /** Returns whether the cache has a value, and checks it. */
     private boolean serve(KeyHash key) {
         Entry<Loaded> entry = entries.get(key);
-        if (entry == null || !entry.isCurrent()) {
+        if (isStopped || entry == null || entry.isOutdated()) {
+            lapsed.remove(key);
             return false;
+        }
+        if (!entry.isCurrent()) {
+            lapsed.add(key);
+            return false;
+        }
+        if (lapsed.remove(key)) {
+            world.tally.count(Seen.HITS_AFTER_A_LAPSE);
         }
         database.serves(process.name(), key, entry.value());
         return true;
     }
 
     private void load(KeyHash key, SplittableRandom dice) {
-        Entry<Loaded> fresh = coherence.beginLoad(key);
+        Entry<Loaded> fresh = beginLoad(key);
         Loaded value = database.load(key);
         world.simulation.say(() -> process + " loads " + value + " for " + key + (fresh == null ? ", uncovered" : ""));
         if (fresh == null) {
@@ -168,24 +210,34 @@ final class CacheUser {
 
     // ---- writing
 
-    /** Updates or invalidates one key, several, or all. */
+    /** Updates or invalidates one key, several, their group, or all. */
     void write(SplittableRandom dice) {
         after(0, () -> {
             hasWritten = true;
             int kind = dice.nextInt(10);
-            List<KeyHash> keys = kind < 2 ? KEYS.subList(0, 3) : List.of(KEYS.get(dice.nextInt(KEYS.size())));
+            List<KeyHash> keys = kind < 3 ? KEYS.subList(0, 3) : List.of(KEYS.get(dice.nextInt(KEYS.size())));
             List<KeyHash> named = new ArrayList<>(keys);
-            named.addAll(kind == 2 ? CROWD : List.of());
+            named.addAll(kind == 3 ? CROWD : List.of());
             Attempt room = takeRoom();
             world.simulation.say(() -> room.owner + " writes " + keys);
-            List<KeyHash> asked = kind == 0 ? null : named;
+            CacheKeys asked = kind == 0 ? CacheKeys.ALL : kind == 1 ? CacheKeys.of(GROUP) : CacheInsides.keys(named);
+            if (kind == 1) {
+                world.tally.count(Seen.GROUP_WRITES);
+            }
             switch (dice.nextInt(4)) {
                 case 0 -> {
                     long changed = change(keys, false);
-                    await(coherence.writing().invalidate(asked, room.owner, WAIT), room, keys, changed, changed);
+                    WriteSet writes = new WriteSet();
+                    List<KeyHash> outdated = new ArrayList<>(keys);
+                    if (keys.contains(KEYS.get(0))) {
+                        writes.add(pages, CacheKeys.of(PAGE.asKey()));
+                        outdated.add(PAGE);
+                        getPagesForAWhile();
+                    }
+                    await(writes.add(coherence, asked).invalidate(room.owner, WAIT), room, outdated, changed, changed);
                 }
                 case 1 -> commitAndEvict(asked, room, keys, dice);
-                default -> update(coherence.writing().update(asked, room.owner, WAIT), room, keys, dice);
+                default -> update(coherence.update(asked, room.owner, WAIT), room, keys, dice);
             }
         });
     }
@@ -199,7 +251,7 @@ final class CacheUser {
     void commitOnly() {
         after(0, () -> {
             hasWritten = true;
-            world.onAnswer(coherence.writing().announce().known(), (nothing, failure) -> {
+            world.onAnswer(coherence.announce().known(), (nothing, failure) -> {
                 if (failure == null && !isStopped) {
                     change(KEYS.subList(0, 1), true);
                 }
@@ -214,14 +266,18 @@ final class CacheUser {
             List<KeyHash> keys = KEYS.subList(0, 1);
             Attempt room = takeRoom();
             long changed = change(keys, false);
-            await(coherence.writing().invalidateOrOwe(keys, room.owner, WAIT), room, keys, changed, changed);
+            await(
+                    new WriteSet().add(coherence, CacheInsides.keys(keys)).invalidateUnattended(room.owner, WAIT),
+                    room,
+                    keys,
+                    changed,
+                    changed);
         });
     }
 
     /** As Spring does: announces the change, commits it, and invalidates later. */
-    private void commitAndEvict(
-            @Nullable List<KeyHash> asked, Attempt room, List<KeyHash> keys, SplittableRandom dice) {
-        Writing.Announcement announced = coherence.writing().announce();
+    private void commitAndEvict(CacheKeys asked, Attempt room, List<KeyHash> keys, SplittableRandom dice) {
+        Announcement announced = coherence.announce();
         world.onAnswer(announced.known(), (nothing, failure) -> {
             if (failure != null || isStopped) {
                 announced.end();
@@ -230,13 +286,18 @@ final class CacheUser {
             }
             long changed = change(keys, true);
             after(duration(dice), () -> {
-                await(coherence.writing().invalidateOrOwe(asked, room.owner, WAIT), room, keys, changed, changed);
+                await(
+                        new WriteSet().add(coherence, asked).invalidateUnattended(room.owner, WAIT),
+                        room,
+                        keys,
+                        changed,
+                        changed);
                 announced.end();
             });
         });
     }
 
-    private void update(Writing.Update write, Attempt room, List<KeyHash> keys, SplittableRandom dice) {
+    private void update(Update write, Attempt room, List<KeyHash> keys, SplittableRandom dice) {
         long called = database.now();
         world.onAnswer(write.ready(), (lease, failure) -> {
             if (lease == null) {
@@ -253,6 +314,11 @@ final class CacheUser {
                     world.tally.count(Seen.UPDATES_PAST_THEIR_LEASE);
                 }
                 long changed = change(keys, true);
+                if (lease.isHeld()
+                        && !world.tally.has(Seen.EARLIER_RELEASES)) { // nobody serves these keys during the action
+                    keys.forEach(key -> database.returned(key, called, changed));
+                    peers().filter(cache -> !cache.process.isSuspended()).forEach(cache -> keys.forEach(cache::serve));
+                }
                 await(write.finish(), room, keys, called, changed);
             });
         });
@@ -261,7 +327,7 @@ final class CacheUser {
     /** @param hasWaited whether the client was registered when the change began */
     private long change(List<KeyHash> keys, boolean hasWaited) {
         long now = database.now();
-        boolean isKnown = coherence.writing().isRegistered();
+        boolean isKnown = coherence.isRegistered();
         world.violations.require(
                 isKnown || !hasWaited || !world.isQuietSince(world.nanos() - WAIT.toNanos() / 4),
                 "C5 a writer is registered before its change",
@@ -316,7 +382,11 @@ final class CacheUser {
     }
 
     private void read(List<KeyHash> keys) {
-        after(0, () -> keys.forEach(key -> get(key, new SplittableRandom(database.now()))));
+        after(
+                0,
+                () -> keys.stream()
+                        .filter(KEYS::contains)
+                        .forEach(key -> get(key, new SplittableRandom(database.now()))));
     }
 
     private void failed(Attempt room, @Nullable Throwable failure) {
@@ -330,10 +400,20 @@ final class CacheUser {
         world.refusals.requestFailed(room, why);
     }
 
+    /** The application has no more use for its caches. */
+    void forget() {
+        isStopped = true;
+        CacheInsides.forget(coherence);
+        CacheInsides.forget(pages);
+    }
+
     /** The process is ending. */
     void stop() {
         isStopped = true;
         world.caches.remove(this);
+        if (coherence.droppedStripes() > 0) {
+            world.tally.count(Seen.DROPPED_STRIPES);
+        }
         unfinished.forEach((changed, change) -> {
             if (change.isKnown) {
                 world.tally.count(Seen.VANISHED_WRITERS);

@@ -63,12 +63,19 @@ final class CachingClient {
                 dice.nextLong(1_500, CachingWorld.TTL_MILLIS_MAX),
                 dice.nextLong(1_000, 3_000),
                 dice.nextBoolean());
+        CacheCallFilter wire = new CacheCallFilter(world.cluster.network().wire(process));
+        if (dice.nextInt(8) == 0) { // for a while, it behaves as in a cluster of an earlier release
+            long fromNanos = dice.nextLong(5_000 * MILLI);
+            world.simulation.after(fromNanos, () -> wire.change = CacheCallFilter.UNKNOWN);
+            world.simulation.after(fromNanos + dice.nextLong(15_000 * MILLI), () -> wire.change = call -> call);
+            world.tally.count(Seen.EARLIER_RELEASES);
+        }
         this.client = Simulated.client(
                 Simulated.withIdleLimits(
                         options,
                         dice.nextInt(3) == 0 ? dice.nextInt(4) : 100,
                         dice.nextInt(4) == 0 ? dice.nextLong(100, 1_000) : CachingSimulator.IDLE_MILLIS_MAX),
-                world.cluster.network().wire(process),
+                wire,
                 process,
                 process.wallClock(),
                 process,
@@ -78,8 +85,8 @@ final class CachingClient {
                 new Random(dice.nextLong()));
         this.namespace = client.namespace(CachingWorld.NAMESPACE);
         this.writer = new CachingWriter(world, namespace);
-        this.cache = new CacheUser(world, process, namespace, false);
-        this.quietCache = new CacheUser(world, process, namespace, true);
+        this.cache = new CacheUser(world, process, namespace, false, dice);
+        this.quietCache = new CacheUser(world, process, namespace, true, dice);
         favourites.add(anyTargets(dice));
         favourites.add(anyTargets(dice));
     }
@@ -302,6 +309,8 @@ final class CachingClient {
 
     /** What it still keeps, which must be nothing once its leases have been idle for long enough. */
     List<String> leftovers() {
+        cache.forget();
+        quietCache.forget();
         return LeaseInsides.leftovers(namespace.lease("/"));
     }
 

@@ -42,8 +42,12 @@ final class Tally {
         RECALLS_IN_SNAPSHOTS,
         LOSSES_OF_MEMORY,
         HITS,
-        /** Entries that were current again after the writes of other keys. */
-        HITS_AFTER_A_RECALL,
+        /** Entries that were current again after their client had caught up. */
+        HITS_AFTER_A_LAPSE,
+        /** Loads of one cache that had a hit in another. */
+        NESTED_LOADS,
+        GROUP_WRITES,
+        EARLIER_RELEASES,
         UNCOVERED_LOADS,
         /** Loads that stored their value after a later write had returned. */
         OVERTAKEN_LOADS,
@@ -63,6 +67,10 @@ final class Tally {
 
     void count(Seen seen) {
         counts.merge(seen, 1L, Long::sum);
+    }
+
+    boolean has(Seen seen) {
+        return counts.containsKey(seen);
     }
 
     /** Adds the counts of another tally, given as its text. */

@@ -6,6 +6,7 @@ import io.whatnot.core.engine.base.AccessGate;
 import io.whatnot.core.engine.base.Counters;
 import io.whatnot.core.engine.base.Counters.Counter;
 import io.whatnot.core.engine.base.ReplicatedLog;
+import io.whatnot.core.engine.cache.CacheHistory;
 import io.whatnot.core.engine.ingress.ControlHub;
 import io.whatnot.core.engine.keys.KeyService;
 import io.whatnot.core.engine.leader.Leadership;
@@ -47,6 +48,7 @@ final class Applier {
     private final WaitHistory waits;
     private final ControlHub controlHub;
     private final WatchHub watchHub;
+    private final CacheHistory caches;
     private final RecoveryProgress recovery;
     private volatile @Nullable KeyService keys;
     private volatile @Nullable QueueLog queueLog;
@@ -68,6 +70,7 @@ final class Applier {
         this.waits = parts.waits();
         this.controlHub = parts.controlHub();
         this.watchHub = parts.watchHub();
+        this.caches = parts.caches();
         this.recovery = recovery;
         this.observers = new Observers(counters, ObserverFault.NONE);
     }
@@ -128,6 +131,15 @@ final class Applier {
                 () -> waits.applied(applied, state, !catchUp.has(0)),
                 () -> waits.skippedTo(state, !catchUp.has(0)));
         controlHub.holdReplies();
+        observers.tell(
+                Observer.CACHES,
+                index,
+                applied,
+                () -> {
+                    caches.applied(applied, state);
+                    leadership.cachesChanged();
+                },
+                () -> caches.restored(state));
         if (context instanceof Proposer.Batch batch) {
             observers.tell(
                     Observer.ANSWERS,
@@ -240,6 +252,7 @@ final class Applier {
     private void skippedTo(long index, State state) {
         observers.recover(Observer.WATCHES, index, () -> watchHub.restored(state));
         observers.recover(Observer.WAITS, index, () -> waits.skippedTo(state, !catchUp.has(0)));
+        observers.recover(Observer.CACHES, index, () -> caches.restored(state));
         observers.recover(Observer.PUSHES, index, () -> controlHub.restored(state));
         observers.recover(Observer.READS, index, () -> catchUp.applied(state));
         observers.recover(Observer.KEYS, index, () -> withKeys(service -> service.restored(state)));

@@ -8,6 +8,7 @@ import io.whatnot.core.engine.base.Counters;
 import io.whatnot.core.engine.base.Counters.Counter;
 import io.whatnot.core.engine.base.HeapBudget;
 import io.whatnot.core.engine.base.ReplicatedLog;
+import io.whatnot.core.engine.cache.CacheHistory;
 import io.whatnot.core.engine.ingress.ControlHub;
 import io.whatnot.core.engine.ingress.DirectCalls;
 import io.whatnot.core.engine.ingress.LeaderLink;
@@ -125,6 +126,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         this.scheduler = scheduler;
         this.machine = new NamespaceStateMachine(Settings.DEFAULT, options.levelMax);
         this.storedTtl = new StoredTtl(machine, log, scheduler);
+        CacheHistory caches = new CacheHistory(machine.state());
         NodeParts node = new NodeParts(
                 options.endpoint,
                 options.levelMax,
@@ -134,6 +136,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 scheduler,
                 storedTtl,
                 accessGate,
+                caches,
                 this::auditTrail);
         this.leadership = new Leadership(node, new Role());
         HeldStates heldStates = new HeldStates(scheduler);
@@ -174,6 +177,7 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
                 waits,
                 controlHub,
                 watchHub,
+                caches,
                 options.clusterName,
                 options.levelMax,
                 options.electionTimeoutMillis);

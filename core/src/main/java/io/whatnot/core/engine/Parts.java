@@ -3,6 +3,7 @@ package io.whatnot.core.engine;
 import io.whatnot.core.engine.base.AccessGate;
 import io.whatnot.core.engine.base.Counters;
 import io.whatnot.core.engine.base.ReplicatedLog;
+import io.whatnot.core.engine.cache.CacheHistory;
 import io.whatnot.core.engine.ingress.ControlHub;
 import io.whatnot.core.engine.leader.Leadership;
 import io.whatnot.core.engine.leader.StoredTtl;
@@ -27,6 +28,7 @@ record Parts(
         WaitHistory waits,
         ControlHub controlHub,
         WatchHub watchHub,
+        CacheHistory caches,
         String cluster,
         int levelMax,
         long electionTimeoutMillis) {}

@@ -661,4 +661,35 @@ public sealed interface Result {
      */
     @Internal
     record Keyed(long revision, KeyResult result) implements Result {}
+
+    /**
+     * The answer to a poll of a session's coherent caches.
+     *
+     * @param revision it has all changes up to this revision
+     * @param timeMillis and up to this cluster time
+     * @param caches those that have changed, or have just joined
+     */
+    @Internal
+    record CacheChanges(long revision, long timeMillis, List<CacheChange> caches) implements Result {}
+
+    /**
+     * What has changed in one coherent cache.
+     *
+     * @param lease the sequence of the subscription's lease
+     * @param written what the reader must drop
+     * @param updating what it must neither serve nor store for now
+     * @param denied why the user may not subscribe; otherwise empty
+     */
+    @Internal
+    record CacheChange(long lease, CacheKeys written, CacheKeys updating, String denied) {}
+
+    /**
+     * The answer to a writer that waits for the readers of coherent caches.
+     *
+     * @param timeMillis a cluster time at or after that of the write
+     * @param lagging describes a reader that may still serve old values; empty if there is none
+     * @param needsLock whether a cache has readers that don't subscribe
+     */
+    @Internal
+    record CacheReaders(long timeMillis, String lagging, boolean needsLock) implements Result {}
 }

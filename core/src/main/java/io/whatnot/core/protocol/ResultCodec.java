@@ -170,6 +170,10 @@ public final class ResultCodec {
             message.setWaits(WaitsCodec.encode(waits));
         } else if (result instanceof Result.Keyed keyed) {
             message.setKeyed(KeyResultCodec.encode(keyed));
+        } else if (result instanceof Result.CacheChanges changes) {
+            message.setCacheChanges(CacheCodec.encode(changes));
+        } else if (result instanceof Result.CacheReaders readers) {
+            message.setCacheReaders(CacheCodec.encode(readers));
         } else if (!AccessCodec.put(message, result)) {
             throw new AssertionError(result);
         }
@@ -425,6 +429,8 @@ public final class ResultCodec {
             case IDENTITY, USERS, ROLES, DECISION -> AccessCodec.decode(message);
             case WAITS -> WaitsCodec.decode(message.getWaits());
             case KEYED -> KeyResultCodec.decode(message.getKeyed());
+            case CACHE_CHANGES -> CacheCodec.decode(message.getCacheChanges());
+            case CACHE_READERS -> CacheCodec.decode(message.getCacheReaders());
             case ATTACHED, KIND_NOT_SET ->
                 throw new IllegalArgumentException("no result, or one that this version doesn't know: " + message);
         };

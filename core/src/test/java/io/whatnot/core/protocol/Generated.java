@@ -5,6 +5,7 @@ import io.whatnot.core.model.AccessCommand;
 import io.whatnot.core.model.Actor;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.Blocker;
+import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.Change;
@@ -251,6 +252,17 @@ public final class Generated {
                 () -> new ElementCommand.PutKey(namespace(), Key.of(name(20)).next(), value()));
         generate(Query.KeysWithoutPath.class, () -> new Query.KeysWithoutPath(namespace(), Key.of(name(20))));
         generate(Result.Keyed.class, () -> new Result.Keyed(number(), keys.result(2)));
+        generate(
+                Result.CacheChanges.class,
+                () -> new Result.CacheChanges(
+                        number(),
+                        number(),
+                        List.of(new Result.CacheChange(
+                                number(),
+                                CacheKeys.of(CacheKeys.item(CacheKeys.Kind.KEY, random.nextInt(256), random.nextInt())),
+                                CacheKeys.ALL,
+                                name(20)))));
+        generate(Result.CacheReaders.class, () -> new Result.CacheReaders(number(), name(20), random.nextBoolean()));
     }
 
     private void accessCommands() {

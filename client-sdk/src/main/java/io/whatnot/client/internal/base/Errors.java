@@ -162,4 +162,9 @@ public final class Errors {
         }
         return cause instanceof RuntimeException exception ? exception : new IllegalStateException(cause);
     }
+
+    /** The exception for an answer that is not the wanted one. */
+    public static WhatnotException failureOf(Result answer) {
+        return answer instanceof Refused refused ? of(refused) : unexpected(answer);
+    }
 }

@@ -3,22 +3,25 @@ package io.whatnot.client.internal.coherence;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of a load, and the proof of when the load began. An entry is created before its load, and is current until its key is
- * written. So it may be stored at any time, but served only if it {@linkplain #isCurrent is current}.
+ * The result of a load, and the proof of when the load began. An entry is created before its load, and is current until its key or one
+ * of its groups is written. So it may be stored at any time, but served only if it {@linkplain #isCurrent is current}.
  */
 public final class Entry<V extends @Nullable Object> {
-    private final Stripe stripe;
-    private final int bits;
-    /** The latest term of the stripe in which it is known to have been current. */
-    private volatile long term;
+    private final WriteTimes times;
+    private final long key;
+    private final long @Nullable [] groups;
+
+    /** The latest generation in which it is known to have been current. */
+    private volatile long generation;
 
     @SuppressWarnings("NullAway.Init") // filled after the load
     private V value;
 
-    Entry(Stripe stripe, int bits, long term) {
-        this.stripe = stripe;
-        this.bits = bits;
-        this.term = term;
+    Entry(WriteTimes times, long key, long @Nullable [] groups, long generation) {
+        this.times = times;
+        this.key = key;
+        this.groups = groups;
+        this.generation = generation;
     }
 
     /** Sets the result of the load. Call it once, before you store the entry in a concurrent map. */
@@ -32,23 +35,30 @@ public final class Entry<V extends @Nullable Object> {
     }
 
     /**
-     * Whether the client can prove that no write of the key has begun since the load did. Takes no lock. It can become true again
-     * when the client has {@linkplain Coherence#cover covered} the key again.
+     * Whether the client can prove that no write of the key has returned since the load began. Takes no lock. It can become true
+     * again when the client has caught up.
      */
     public boolean isCurrent() {
-        Stripe.Term now = stripe.term();
-        long known = term;
-        if (known != now.number()) {
-            if (known > now.number() || !stripe.keeps(bits, known, now)) {
-                return false;
-            }
-            term = now.number();
-        }
-        return now.stamp().isValid();
+        return times.subscription.mayServe() && !isOutdated(); // in this order: the right to serve comes after the keys
     }
 
     /** Whether it is certain that the entry will never be current again. */
     public boolean isOutdated() {
-        return !stripe.keeps(bits, term, stripe.term());
+        long latest = times.latestGeneration();
+        long known = generation;
+        if (known < latest) {
+            if (times.lastWrite(key, groups).generation > known) {
+                return true;
+            }
+            generation = latest;
+        }
+        return false;
+    }
+
+    /** Whether it would also be current if its load had begun at this earlier time of the cache's clock. */
+    public boolean isUnwrittenSince(long nanos) {
+        return isCurrent()
+                && times.lastWrite(key, groups).isBefore(nanos)
+                && times.lastUpdate(key).isBefore(nanos);
     }
 }

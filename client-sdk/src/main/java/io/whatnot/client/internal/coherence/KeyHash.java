@@ -1,5 +1,6 @@
 package io.whatnot.client.internal.coherence;
 
+import io.whatnot.core.model.CacheKeys;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -12,7 +13,7 @@ import java.security.NoSuchAlgorithmException;
  * @param bits the next four bytes, which tell the keys of a stripe apart
  */
 public record KeyHash(int stripe, int bits) {
-    public static final int STRIPES = 256;
+    public static final int STRIPES = CacheKeys.STRIPES;
 
     /**
      * A key that processes can't compare. It is in no stripe, and never goes to the cluster: any write drops its entry, and its own
@@ -28,5 +29,19 @@ public record KeyHash(int stripe, int bits) {
         } catch (NoSuchAlgorithmException e) {
             throw new AssertionError("every JVM has SHA-256", e);
         }
+    }
+
+    /** Its item in a list of {@link CacheKeys}. */
+    public long asKey() {
+        return as(CacheKeys.Kind.KEY);
+    }
+
+    /** The same if it is the hash of a group. */
+    public long asGroup() {
+        return as(CacheKeys.Kind.GROUP);
+    }
+
+    private long as(CacheKeys.Kind kind) {
+        return stripe == STRIPES ? CacheKeys.ALL.get(0) : CacheKeys.item(kind, stripe, bits);
     }
 }

@@ -1,188 +1,327 @@
 package io.whatnot.client.internal.coherence;
 
-import io.whatnot.client.Compare;
-import io.whatnot.client.Op;
 import io.whatnot.client.Outcome;
-import io.whatnot.client.Put;
-import io.whatnot.client.TransactionRequest;
 import io.whatnot.client.WhatnotException;
-import io.whatnot.client.internal.base.Backoff;
 import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.base.RestartableTimer;
-import io.whatnot.core.model.ElementView;
+import io.whatnot.client.internal.connection.CallHandler;
+import io.whatnot.client.internal.connection.Deadlines;
+import io.whatnot.client.internal.session.ClientSession;
+import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.CacheKeys;
+import io.whatnot.core.model.CachePaths;
+import io.whatnot.core.model.Command;
+import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
-import java.util.List;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ephemeral element that names this client as a writer of a cache. If it ends with its session, all readers drop the cache. From
- * the first write on, the client keeps it, also in later sessions. Guarded by the client lock.
+ * The ephemeral element that names this client as a writer of a cache. If it ends with its session, all readers drop the cache. So the
+ * client has one during its changes, and deletes it soon after the last. Guarded by the client lock.
  */
 final class Registration {
-    private static final Backoff BACKOFF = new Backoff(100, 10_000);
+    /** A busy writer keeps its element, and so saves two commands for each change. */
+    private static final long IDLE_MILLIS = 1_250;
 
-    /** @param endedBefore how many sessions had ended, because a new cluster repeats their ids */
-    private record Element(String path, long session, long epoch, long endedBefore) {}
+    private static final long CHECK_MILLIS = 250;
 
-    private final Site site;
+    /** Each refusal is logged, and rights seldom change. */
+    private static final long DENIED_MILLIS = TimeUnit.MINUTES.toMillis(1);
+
+    /** An element that may exist. Each has a new path, so that no late request can delete a later one, or take it over. */
+    private static final class Element {
+        final AbsolutePath path;
+
+        /** How many sessions had ended before it. */
+        final long endedBefore;
+
+        /** Set when the cluster has confirmed it. */
+        long session;
+
+        long epoch;
+
+        Element(AbsolutePath path, long endedBefore) {
+            this.path = path;
+            this.endedBefore = endedBefore;
+        }
+    }
+
+    private final CacheState cache;
+    private final CacheClient client;
     private final ClientContext context;
-    private final RestartableTimer retry;
+    private final RestartableTimer nextCheck;
+    private @Nullable Element current;
 
-    /** The latest that the cluster has confirmed, unless it is known to be gone. */
-    private @Nullable Element element;
+    /** Earlier elements, which would make the readers drop the cache without need. */
+    private final Set<AbsolutePath> obsolete = new LinkedHashSet<>();
 
-    /** New in each session, so that a late request of an earlier one can't take the element over. */
-    private String path = "";
+    private @Nullable CompletableFuture<Void> registering;
+    private @Nullable CompletableFuture<Void> cleanedUp;
+    private boolean isDeleting;
 
-    private long endedBeforePath = -1;
-    private @Nullable CompletableFuture<Void> attempt;
-    private int failures;
+    /** The changes of the data that have begun, and whose keys are not invalidated yet. */
+    private int changes;
 
-    Registration(Site site) {
-        this.site = site;
-        this.context = site.all.context;
-        this.retry = context.timer(this::ensure);
+    private long idleSinceNanos;
+    private boolean isDenied;
+
+    Registration(CacheState cache) {
+        this.cache = cache;
+        this.client = cache.client;
+        this.context = client.context;
+        this.nextCheck = context.timer(this::check);
+    }
+
+    static AbsolutePath pathOf(CachePaths cache, long id) {
+        return cache.resolve(CachePaths.WRITERS + "/" + Long.toHexString(id));
+    }
+
+    void changeBegins() {
+        changes++;
+        checkLater();
+    }
+
+    void changeEnds() {
+        changes--;
+        idleSinceNanos = context.nanoTime();
     }
 
     /** Whether the element exists, and the client can prove that its session does. */
-    boolean holds() {
-        return element != null
-                && element.endedBefore == site.all.sessions.endedCount()
-                && site.all.sessions.isProven(element.session, element.epoch);
+    boolean isConfirmed() {
+        retireIfSessionEnded();
+        return current != null && current.session != 0 && client.sessions.isProven(current.session, current.epoch);
     }
 
-    /** The failure of a change that should not begin, because the client is cut off; otherwise null. */
-    @Nullable
-    WhatnotException refusal() {
-        if (site.all.hasLeft()) {
-            return Errors.closed();
+    /** Whether it has nothing in the cluster, and needs nothing. */
+    boolean isGone() {
+        return changes == 0 && current == null && obsolete.isEmpty();
+    }
+
+    // ---- putting
+
+    /** The command that registers the client, and tells the readers these keys. Pass its success to {@link #wasPut}. */
+    ElementCommand.Put put(CacheKeys keys) {
+        retireIfSessionEnded();
+        if (current == null) {
+            current = new Element(pathOf(cache.paths, context.random().nextLong()), client.sessions.endedCount());
         }
-        String why = site.all.sessions.cutOff();
-        return why == null
-                ? null
-                : new WhatnotException(
-                        ErrorCode.UNAVAILABLE,
-                        Outcome.NOT_APPLIED,
-                        "this process can't reach its cluster, so it can't invalidate keys of " + site.place + ": "
-                                + why);
+        return new ElementCommand.Put(
+                cache.paths.namespace(),
+                current.path,
+                Value.of(keys.encode(), ""),
+                0,
+                true,
+                ElementCommand.Condition.NONE,
+                0);
     }
 
-    /** Registers the client, unless it is. The future is shared, so don't complete it. */
+    void wasPut(ElementCommand.Put put, Revision at) {
+        retireIfSessionEnded();
+        ClientSession session = client.sessions.current();
+        if (current != null && session != null && current.path.equals(put.path())) {
+            current.session = session.id();
+            current.epoch = at.epoch();
+        } else {
+            obsolete.add(put.path());
+        }
+        if (isDenied && obsolete.isEmpty()) {
+            isDenied = false;
+            nextCheck.stop();
+        }
+        if (cleanedUp != null) {
+            deleteObsolete();
+        }
+        checkLater();
+    }
+
+    /** Registers the client, unless it is. Call it during a change. The future is shared, so don't complete it. */
     CompletableFuture<Void> ensure() {
-        if (site.all.hasLeft()) {
+        if (client.hasLeft()) {
             return CompletableFuture.failedFuture(Errors.closed());
         }
-        if (holds()) {
+        if (isConfirmed()) {
             return CompletableFuture.completedFuture(null);
         }
-        if (attempt != null) {
-            return attempt;
+        if (registering != null) {
+            return registering;
         }
-        CompletableFuture<Void> next = new CompletableFuture<>();
-        attempt = next;
-        retry.stop();
-        site.writers.start(); // tells of the element's end
-        if (endedBeforePath != site.all.sessions.endedCount()) {
-            endedBeforePath = site.all.sessions.endedCount();
-            path = site.place.writer(context.random().nextLong());
-        }
-        String own = path;
-        Element earlier = element;
-        context.lock()
-                .later(() -> CompletableFuture.completedFuture(own) // so that an exception also ends the attempt
-                        .thenCompose(same -> replacing(earlier, own).commitAsync())
-                        .whenComplete((put, failure) -> context.lock().run(() -> answered(next, put, failure))));
-        return next;
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        registering = done;
+        register(done, Deadlines.at(context.requestDeadline()));
+        return done;
     }
 
-    /** An earlier element would make the readers drop the cache without need. */
-    private TransactionRequest replacing(@Nullable Element earlier, String path) {
-        Op put = Op.put(path, Value.NONE, Put.with().ephemeral());
-        TransactionRequest request = site.place.namespace().transact();
-        return earlier == null || earlier.path.equals(path)
-                ? request.then(put, Op.get(path))
-                : request.when(Compare.exists(earlier.path))
-                        .then(Op.delete(earlier.path), put, Op.get(path))
-                        .otherwise(put, Op.get(path));
+    private void register(CompletableFuture<Void> done, Deadlines deadlines) {
+        ElementCommand.Put put = put(CacheKeys.NONE);
+        client.requests.send(
+                put,
+                deadlines,
+                CallHandler.of(
+                        answer -> {
+                            if (!(answer.result() instanceof Result.Written written)) {
+                                notRegistered(done, Errors.failureOf(answer.result()));
+                                return;
+                            }
+                            wasPut(put, written.revision());
+                            if (!done.equals(registering)) {
+                                return; // it has timed out
+                            }
+                            if (isConfirmed()) {
+                                registering = null;
+                                context.lock().later(() -> done.complete(null));
+                            } else if (deadlines.nanos() - context.nanoTime() > 0 && !client.hasLeft()) {
+                                register(done, deadlines); // the command has moved to the next session
+                            } else {
+                                notRegistered(
+                                        done,
+                                        new WhatnotException(
+                                                ErrorCode.SESSION_EXPIRED,
+                                                Outcome.NOT_APPLIED,
+                                                "its session has ended"));
+                            }
+                        },
+                        why -> notRegistered(done, why)));
     }
 
-    private Element elementIn(Result.Transacted done) {
-        ElementView put = done.result(done.results().size() - 1, Result.Found.class)
-                .element()
-                .orElseThrow();
-        return new Element(
-                put.path().toString(), put.ephemeralSession(), done.revision().epoch(), site.all.sessions.endedCount());
+    private void notRegistered(CompletableFuture<Void> done, WhatnotException why) {
+        if (done.equals(registering)) {
+            registering = null;
+            pauseAfter(why);
+            WhatnotException told = client.hasLeft() ? why : explained(why);
+            context.lock().later(() -> done.completeExceptionally(told));
+        }
     }
 
-    private void answered(CompletableFuture<Void> told, Result.@Nullable Transacted put, @Nullable Throwable failure) {
-        attempt = null;
-        if (put != null) {
-            element = elementIn(put);
-        }
-        if (holds()) {
-            failures = 0;
-            context.lock().later(() -> told.complete(null));
-            return;
-        }
-        Throwable why = explained(failure == null ? null : Write.causeOf(failure));
-        if (!site.all.hasLeft() && !Write.hasCode(why, ErrorCode.PERMISSION_DENIED)) {
-            retry.start(BACKOFF.millis(++failures, context.random()));
-        }
-        context.lock().later(() -> told.completeExceptionally(why));
-    }
-
-    /** @param cause null if the element was put, but its session has ended */
-    private Throwable explained(@Nullable Throwable cause) {
-        String words = "this process could not register as a writer of " + site.place + ": ";
-        if (cause == null) {
-            return new WhatnotException(
-                    ErrorCode.SESSION_EXPIRED, Outcome.NOT_APPLIED, words + "its session has ended");
-        }
-        if (!(cause instanceof WhatnotException why) || site.all.hasLeft()) {
-            return cause;
-        }
-        WhatnotException told =
-                new WhatnotException(why.code(), Outcome.NOT_APPLIED, words + why.explanation(), why.detail());
+    private WhatnotException explained(WhatnotException why) {
+        WhatnotException told = new WhatnotException(
+                why.code(),
+                Outcome.NOT_APPLIED,
+                "this process could not register as a writer of " + cache + ": " + why.explanation(),
+                why.detail());
         told.initCause(why);
         return told;
     }
 
-    /** The watch reports that a writer's element was deleted. */
-    void deleted(String path) {
-        if (element != null && element.path.equals(path)) {
-            element = null;
+    // ---- keeping and deleting
+
+    /** A running change needs a new element if the session has ended, or the cluster has lost its memory. */
+    private void check() {
+        checkLater();
+        if (changes > 0) {
             ensure();
+        } else if (obsolete.isEmpty()
+                && registering == null
+                && TimeUnit.NANOSECONDS.toMillis(context.nanoTime() - idleSinceNanos) >= IDLE_MILLIS) {
+            retire();
+        }
+        deleteObsolete();
+    }
+
+    private void checkLater() {
+        if (!isGone() && !client.hasLeft()) {
+            nextCheck.startIfStopped(CHECK_MILLIS);
         }
     }
 
-    /** The watch has missed events, and has found these writers. That list can be older than the element. */
-    void listed(List<ElementView> writers) {
-        Element known = element;
-        if (known != null) {
-            if (writers.stream().noneMatch(writer -> writer.path().toString().equals(known.path))) {
-                element = new Element(known.path, 0, 0, 0); // so the next attempt still deletes it
-            }
-            ensure();
+    private void pauseAfter(WhatnotException why) {
+        if (why.code() == ErrorCode.PERMISSION_DENIED && !client.hasLeft()) {
+            isDenied = true;
+            nextCheck.start(DENIED_MILLIS);
         }
     }
 
-    /** Makes no more attempts. The future completes when the element is deleted, if that is wanted and possible. */
-    CompletableFuture<?> stop(boolean deletes) {
-        retry.stop();
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        Element last = element;
-        if (last == null || !deletes || !holds() || site.all.sessions.cutOff() != null) {
+    private void retireIfSessionEnded() {
+        if (current != null && current.endedBefore != client.sessions.endedCount()) {
+            retire();
+        }
+    }
+
+    private void retire() {
+        if (current != null) {
+            obsolete.add(current.path);
+            current = null;
+        }
+    }
+
+    /** An old element covers the running changes until there is a new one. */
+    private void deleteObsolete() {
+        if (obsolete.isEmpty()) {
+            tellCleanedUp();
+        } else if (!isDeleting && (changes == 0 || isConfirmed())) {
+            isDeleting = true;
+            AbsolutePath path = obsolete.iterator().next();
+            Command delete =
+                    new ElementCommand.Delete(cache.paths.namespace(), path, false, ElementCommand.Condition.NONE, 0);
+            Deadlines deadlines = Deadlines.at(context.requestDeadline());
+            client.requests.send(
+                    delete, deadlines, CallHandler.of(answer -> deleted(path, answer.result()), this::notDeleted));
+        }
+    }
+
+    private void deleted(AbsolutePath path, Result result) {
+        if (result instanceof Refused refused
+                && refused.code() != ErrorCode.NO_SUCH_ELEMENT
+                && refused.code() != ErrorCode.NO_SUCH_NAMESPACE) {
+            notDeleted(Errors.of(refused));
+            tellCleanedUp();
+        } else {
+            isDeleting = false;
+            obsolete.remove(path);
+            deleteObsolete();
+        }
+    }
+
+    private void notDeleted(WhatnotException why) {
+        isDeleting = false;
+        pauseAfter(why);
+    }
+
+    private CompletableFuture<Void> cleanUp() {
+        if (obsolete.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        element = null;
-        context.lock()
-                .later(() -> CompletableFuture.completedFuture(last.path)
-                        .thenCompose(path -> site.place.namespace().deleteAsync(path, Put.with()))
-                        .whenComplete((deleted, failure) -> done.complete(null)));
+        CompletableFuture<Void> done = cleanedUp != null ? cleanedUp : new CompletableFuture<>();
+        cleanedUp = done;
+        deleteObsolete();
         return done;
+    }
+
+    private void tellCleanedUp() {
+        CompletableFuture<Void> done = cleanedUp;
+        cleanedUp = null;
+        if (done != null) {
+            context.lock().later(() -> done.complete(null));
+        }
+    }
+
+    /** The client has given up its session. Completes when closing that would not make the readers drop the cache. */
+    CompletableFuture<Void> handOver() {
+        retireIfSessionEnded();
+        if (changes > 0) {
+            ensure();
+        }
+        return cleanUp();
+    }
+
+    /** The client is closing. Deletes the element, unless a change is running. Completes when that is done, or not possible. */
+    CompletableFuture<Void> leave() {
+        nextCheck.stop();
+        if (changes > 0
+                || client.sessions.cutOff() != null
+                || client.sessions.awaitsSession()
+                || client.sessions.isClosed()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        retire();
+        return cleanUp();
     }
 }

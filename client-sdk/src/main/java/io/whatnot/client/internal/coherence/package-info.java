@@ -1,12 +1,16 @@
 /**
  * The protocol of a coherent cache, without its storage. Nothing here blocks, or has a thread or a clock of its own.
  *
- * <p>Keys map to stripes. A reader serves an entry only while it holds the cached SHARED lease of the entry's stripe. A writer takes
- * the EXCLUSIVE lease, adds its key to the stripe's {@linkplain Notes notes}, and only then changes the data. A reader that has the
- * lease again reads the notes and drops the noted keys. If the notes can't prove what has changed, it drops the whole stripe.
+ * <p>{@code caches.md}, beside {@code whatnot.proto}, has the rules and their reasons. A {@link CacheClient} has a {@link
+ * CacheState} for each path, and each cache object of the application has a {@link Coherence}.
  *
- * <p>A writer {@linkplain Registration registers} for its session, and {@linkplain Debt owes} what it fails to invalidate. Readers
- * {@linkplain WritersWatch watch} the registrations, and drop the cache when one ends with its session.
+ * <ul>
+ *   <li><b>Reading.</b> A {@link Subscription} holds a lease, and the {@link ChangePoller} asks the leader for the written keys. They
+ *       go into {@link WriteTimes}, with which each {@link Entry} compares the beginning of its load.
+ *   <li><b>Writing.</b> A {@link Broadcast} puts the keys of a {@link WriteSet} into the writer's {@link Registration}, and waits for
+ *       the readers. What fails goes to {@link PendingInvalidations}. An {@link Update} also holds a lease during the change.
+ *   <li><b>Beside earlier releases,</b> a writer takes a {@link StripeLock}, and a reader needs a {@link WritersWatch}.
+ * </ul>
  */
 @NullMarked
 @Internal

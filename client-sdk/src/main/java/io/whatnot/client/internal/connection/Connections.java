@@ -24,6 +24,10 @@ import org.slf4j.Logger;
  */
 final class Connections {
     private static final long LOOK_MILLIS = 100;
+
+    /** While the node only holds calls on purpose, which it always does for a client with caches. */
+    private static final long IDLE_LOOK_MILLIS = 500;
+
     private static final Backoff RECONNECTS = new Backoff(40, 1_000);
     /** The leader may be reachable for other nodes, but never for this client. */
     private static final Backoff TRIES_OF_LEADER = new Backoff(6_000, 96_000);
@@ -157,8 +161,10 @@ final class Connections {
         if (current != null && candidate == null && current.isSilent()) {
             attemptSoon();
         }
-        if (candidate != null || (current != null && !(current.isOpen() && current.calls.isEmpty()))) {
+        if (candidate != null || (current != null && !(current.isOpen() && current.promptCalls() == 0))) {
             nextLook.start(LOOK_MILLIS);
+        } else if (current != null && !current.calls.isEmpty()) {
+            nextLook.start(IDLE_LOOK_MILLIS);
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** A stream for commands and reads. It gets no call before its first frame, because the node may be a stranger. */
 final class ControlConnection extends NodeStream<V1.Call, V1.ControlFrame, V1.ControlReply> {
@@ -25,9 +26,29 @@ final class ControlConnection extends NodeStream<V1.Call, V1.ControlFrame, V1.Co
 
     private final Connections owner;
 
+    /** How many of the calls the node may hold on purpose. */
+    private int held;
+
     ControlConnection(ClientContext context, Connections owner, String endpoint) {
         super(context, endpoint);
         this.owner = owner;
+    }
+
+    void add(PendingCall call) {
+        calls.put(call.callId, call);
+        held += call.holdNanos() > 0 ? 1 : 0;
+    }
+
+    @Nullable
+    PendingCall remove(long callId) {
+        PendingCall call = calls.remove(callId);
+        held -= call != null && call.holdNanos() > 0 ? 1 : 0;
+        return call;
+    }
+
+    /** How many calls the node should answer as soon as it can. */
+    int promptCalls() {
+        return calls.size() - held;
     }
 
     /** Whether the node has kept the client waiting for too long. */
@@ -39,6 +60,9 @@ final class ControlConnection extends NodeStream<V1.Call, V1.ControlFrame, V1.Co
             long waited = context.nanoTime() - call.sentNanos;
             if (waited <= SILENT_NANOS) {
                 break;
+            }
+            if (waited <= SILENT_NANOS + call.holdNanos()) {
+                continue;
             }
             if (silentNanos() > SILENT_NANOS || (call.priority == Priority.GATE && waited > CONNECT_NANOS)) {
                 return true;

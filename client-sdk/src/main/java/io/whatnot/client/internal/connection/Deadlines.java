@@ -23,6 +23,10 @@ public record Deadlines(long nanos, long unservedNanos, long limitedNanos, long 
         return new Deadlines(nanos, NEVER, NEVER, NEVER);
     }
 
+    boolean canPass() {
+        return nanos != NEVER || unservedNanos != NEVER || limitedNanos != NEVER || putOffNanos != NEVER;
+    }
+
     /** Whether the call must fail. The refusal is the last one after which it was sent again, if any. */
     boolean havePassed(long nowNanos, boolean isServed, @Nullable Refused refusal) {
         return hasPassed(nanos, nowNanos)

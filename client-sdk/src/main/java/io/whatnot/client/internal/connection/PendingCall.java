@@ -123,6 +123,11 @@ public abstract class PendingCall {
         return isCommand();
     }
 
+    /** How long the node may hold the call on purpose. Such a call takes no room from others. Must not change. */
+    protected long holdNanos() {
+        return 0;
+    }
+
     protected Readiness readiness() {
         return Readiness.READY;
     }

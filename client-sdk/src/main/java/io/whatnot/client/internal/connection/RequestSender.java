@@ -115,7 +115,9 @@ public final class RequestSender {
         }
         calls.add(call);
         sendOrQueue(call);
-        nextSweep.startIfStopped(SWEEP_MILLIS);
+        if (call.deadlines.canPass()) {
+            nextSweep.startIfStopped(SWEEP_MILLIS);
+        }
     }
 
     private void sendOrQueue(PendingCall call) {
@@ -134,7 +136,7 @@ public final class RequestSender {
     }
 
     private static boolean hasRoom(ControlConnection to, PendingCall call) {
-        return to.calls.size() < UNDER_WAY_MAX || call.priority != Priority.NORMAL;
+        return to.promptCalls() < UNDER_WAY_MAX || call.priority != Priority.NORMAL;
     }
 
     private void sendWaiting() {
@@ -162,7 +164,7 @@ public final class RequestSender {
         call.attempts++;
         call.sentNanos = context.nanoTime();
         call.sentLeaseNanos = listener.leaseNanos();
-        to.calls.put(call.callId, call);
+        to.add(call);
         V1.Call.Builder message = V1.Call.newBuilder().setId(call.callId).setTrace(call.span.context());
         call.writeTo(message);
         to.send(message.build());
@@ -181,7 +183,7 @@ public final class RequestSender {
     private void remove(PendingCall call, String failure, boolean isAnswered) {
         switch (call.state) {
             case WAITING -> waiting.remove(call);
-            case UNDER_WAY -> Objects.requireNonNull(connections.open()).calls.remove(call.callId);
+            case UNDER_WAY -> Objects.requireNonNull(connections.open()).remove(call.callId);
             case PAUSED -> {
                 if (call.pause != null) {
                     call.pause.stop();
@@ -227,7 +229,7 @@ public final class RequestSender {
             recoveryReportedNanos = recoveryLeftMillis == 0 ? 0 : context.nanoTime();
             listener.epochSeen(epoch);
             for (V1.Answer answer : frame.getAnswersList()) {
-                PendingCall call = from.calls.remove(answer.getId());
+                PendingCall call = from.remove(answer.getId());
                 if (call != null) {
                     call.state = State.PAUSED;
                     answered(call, from, answer, frame.getRevision());
@@ -332,7 +334,7 @@ public final class RequestSender {
                 giveUp(call, timeOut(call));
             }
         }
-        if (!calls.isEmpty()) {
+        if (calls.stream().anyMatch(call -> call.deadlines.canPass())) {
             nextSweep.startIfStopped(SWEEP_MILLIS);
         }
     }

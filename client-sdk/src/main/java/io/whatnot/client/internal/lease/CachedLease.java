@@ -9,6 +9,7 @@ import io.whatnot.core.model.Mode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,10 @@ final class CachedLease implements ClientLease.Observer, LeaseStamp {
     final EndedIds endedIds = new EndedIds();
     /** How many sweeps have found it idle. */
     int idleSweeps;
+
+    /** Set while it is a {@link KeptLease}. */
+    @Nullable
+    Consumer<@Nullable LossReason> onEnd;
 
     private final CachedLeases all;
     private final List<LeaseUse> uses = new ArrayList<>(1);
@@ -50,10 +55,14 @@ final class CachedLease implements ClientLease.Observer, LeaseStamp {
 
     @Override
     public boolean isValid() {
+        touch();
+        return held.isHeld();
+    }
+
+    void touch() {
         if (!isChecked) { // a write in each call would make the readers' cores compete
             isChecked = true;
         }
-        return held.isHeld();
     }
 
     /** Whether it was checked as a stamp since the last call. */
@@ -185,6 +194,9 @@ final class CachedLease implements ClientLease.Observer, LeaseStamp {
             lost.forEach(use -> use.lose(why));
         }
         retire();
+        if (onEnd != null) {
+            onEnd.accept(why);
+        }
     }
 
     @Override

@@ -53,14 +53,9 @@ final class IdleLeases {
         }
     }
 
-    /** Whether three quarters of the limit are used. */
-    boolean areMany() {
-        return targets >= targetsMax - targetsMax / 4;
-    }
-
     private void sweep() {
         for (CachedLease lease : List.copyOf(leases)) {
-            lease.idleSweeps = lease.takeChecked() ? 1 : lease.idleSweeps + 1;
+            lease.idleSweeps = lease.takeChecked() || lease.onEnd != null ? 1 : lease.idleSweeps + 1;
             if (lease.idleSweeps > SWEEPS_PER_IDLE_TIME) {
                 lease.retire();
             }

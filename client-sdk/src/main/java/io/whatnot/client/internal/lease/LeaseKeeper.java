@@ -62,11 +62,6 @@ public final class LeaseKeeper {
         return uses;
     }
 
-    /** Whether the client is near its limit of idle cached leases. */
-    public boolean hasManyIdle() {
-        return cached.idle.areMany();
-    }
-
     CachedLeases cached() {
         return cached;
     }

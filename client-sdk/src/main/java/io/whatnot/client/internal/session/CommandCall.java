@@ -5,7 +5,6 @@ import io.whatnot.client.internal.connection.Deadlines;
 import io.whatnot.client.internal.connection.PendingCall;
 import io.whatnot.client.internal.connection.RequestText;
 import io.whatnot.core.model.Command;
-import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.SessionCommand;
@@ -109,18 +108,7 @@ public final class CommandCall extends PendingCall {
 
     @Override
     protected Reaction reactTo(Refused refused, boolean notProposed) {
-        if (establishes()) {
-            return super.reactTo(refused, notProposed);
-        }
-        if (refused.code() == ErrorCode.SESSION_EXPIRED) {
-            keeper.gone(session, refused); // which settles this call together with the others, in their order
-            return Reaction.NONE;
-        }
-        if (refused.code() == ErrorCode.UNAUTHENTICATED && notProposed) {
-            keeper.attach(session);
-            return Reaction.RETRY;
-        }
-        return super.reactTo(refused, notProposed);
+        return establishes() ? super.reactTo(refused, notProposed) : keeper.reactionTo(session, refused, notProposed);
     }
 
     /** A release or a heartbeat must not fail because credentials are late. It ends with its session at the latest. */

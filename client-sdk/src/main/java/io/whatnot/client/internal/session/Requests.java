@@ -6,6 +6,7 @@ import io.whatnot.client.LossReason;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.Errors;
+import io.whatnot.client.internal.base.Owners;
 import io.whatnot.client.internal.callback.ClientFuture;
 import io.whatnot.client.internal.connection.CallHandler;
 import io.whatnot.client.internal.connection.CallHandler.Answered;
@@ -70,6 +71,11 @@ public final class Requests {
         Waiter<R> waiter = new Waiter<>(type);
         context.lock().run(new RepeatedCommand(keeper, uses, owner, command, leases, deadlines(), waiter)::send);
         return waiter.result;
+    }
+
+    /** Sends a command of a new owner, and tells the handler under the lock. Requires the lock. */
+    public void send(Command command, Deadlines deadlines, CallHandler handler) {
+        new RepeatedCommand(keeper, uses, Owners.FRESH, command, new NamedLeases(), deadlines, handler).send();
     }
 
     public <R extends Result> CompletableFuture<R> read(Query query, Consistency consistency, Class<R> type) {

@@ -7,10 +7,13 @@ import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.ClientOptions;
 import io.whatnot.client.internal.base.Errors;
+import io.whatnot.client.internal.base.RestartableTimer;
 import io.whatnot.client.internal.connection.CallHandler;
 import io.whatnot.client.internal.connection.CallHandler.Answered;
 import io.whatnot.client.internal.connection.ClusterView;
 import io.whatnot.client.internal.connection.Deadlines;
+import io.whatnot.client.internal.connection.PendingCall;
+import io.whatnot.client.internal.connection.PendingCall.Reaction;
 import io.whatnot.client.internal.connection.RequestSender;
 import io.whatnot.client.internal.session.ClientSession.State;
 import io.whatnot.client.internal.session.CommandCall.Binding;
@@ -31,8 +34,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -43,6 +48,8 @@ import org.slf4j.Logger;
 public final class SessionKeeper {
     /** How often a deadline is checked while {@linkplain #isClockInDoubt the clock is in doubt}. */
     public static final long DOUBT_LOOK_MILLIS = 50;
+
+    private static final long HAND_OVER_MILLIS_MAX = 1_000;
 
     private final Logger log;
     private final ClientContext context;
@@ -69,6 +76,12 @@ public final class SessionKeeper {
     private long sequenceBase;
 
     private Consumer<Secret> onOpening = secret -> {};
+    private Supplier<CompletableFuture<?>> handOver = () -> CompletableFuture.completedFuture(null);
+
+    /** The sessions that the client has given up, but does not close yet; see {@link #beforeClosingUnproven}. */
+    private final List<ClientSession> abandoned = new ArrayList<>();
+
+    private final RestartableTimer handOverLimit;
     private long endedCount;
     private boolean closed;
 
@@ -79,6 +92,7 @@ public final class SessionKeeper {
         this.listener = listener;
         this.leaseClock = new LeaseClock(context.scheduler(), wallClock, this::clockJumped);
         this.sender = new RequestSender(context, wire, view, new SenderEvents());
+        this.handOverLimit = context.timer(this::closeAbandoned);
         view.onNewCluster(this::newCluster);
     }
 
@@ -95,8 +109,7 @@ public final class SessionKeeper {
         return leaseClock.nanoTime();
     }
 
-    @Nullable
-    ClientSession current() {
+    public @Nullable ClientSession current() {
         return current;
     }
 
@@ -108,6 +121,15 @@ public final class SessionKeeper {
     /** Tells the listener of each new session. It runs under the lock, and must not block. */
     public void onOpening(Consumer<Secret> told) {
         onOpening = told;
+    }
+
+    /**
+     * Sets what must happen before the client closes a session that it could not prove. The cluster may only have paused, and then
+     * still has the session's ephemeral elements. The close waits for the future, but at most a second after the next session has
+     * opened, because others may need its locks.
+     */
+    public void beforeClosingUnproven(Supplier<CompletableFuture<?>> step) {
+        handOver = step;
     }
 
     /** Whether the client tries to open a session, and has none. */
@@ -161,7 +183,7 @@ public final class SessionKeeper {
         if (current != null && heartbeats != null) {
             return unconfirmed(current, heartbeats);
         }
-        return closing.isEmpty() ? null : "its session has run out: " + sender.lastHeard();
+        return closing.isEmpty() && abandoned.isEmpty() ? null : "its session has run out: " + sender.lastHeard();
     }
 
     private @Nullable String unconfirmed(ClientSession session, Heartbeats beats) {
@@ -213,6 +235,24 @@ public final class SessionKeeper {
         return call;
     }
 
+    /** What to do with the refusal of a call in a session. */
+    Reaction reactionTo(ClientSession session, Refused refused, boolean notProposed) {
+        if (refused.code() == ErrorCode.SESSION_EXPIRED) {
+            gone(session, refused); // which settles this call together with the others, in their order
+            return Reaction.NONE;
+        }
+        if (refused.code() == ErrorCode.UNAUTHENTICATED && notProposed) {
+            attach(session);
+            return Reaction.RETRY;
+        }
+        return refused.code().isRetryable() ? Reaction.RETRY : Reaction.FINISH;
+    }
+
+    /** Sends a heartbeat out of turn, whose answer tells the cluster's time. Runs {@code done} under the lock, whatever the outcome. */
+    public void askForTime(ClientSession session, Runnable done) {
+        sendUnnumbered(session, new SessionCommand.Heartbeat(), CallHandler.whenDone(done));
+    }
+
     // ---- opening
 
     private ClientSession session() {
@@ -241,6 +281,9 @@ public final class SessionKeeper {
                 listener.recovered(session.epoch());
             }
             knownEpoch = Math.max(knownEpoch, session.epoch());
+            if (!abandoned.isEmpty()) {
+                handOverLimit.startIfStopped(HAND_OVER_MILLIS_MAX);
+            }
             heartbeats = new Heartbeats(this, session, () -> unproven(session));
             heartbeats.start();
             confirmedBy(answer);
@@ -262,6 +305,7 @@ public final class SessionKeeper {
         }
         session.become(State.ENDED);
         current = null;
+        closeAbandoned();
         String explanation =
                 (why.outcome() == Outcome.NOT_APPLIED ? "" : "could not open a session: ") + why.explanation();
         // No command was sent, whatever became of the call to open. Each caller gets its own exception and stack trace.
@@ -407,7 +451,21 @@ public final class SessionKeeper {
         String why = "no node confirmed session " + session.id() + " in time (" + sender.lastHeard() + ")";
         log.warn("{}; it may have ended, so all its leases are lost", why);
         end(session, State.CLOSING, LossReason.UNPROVEN, ErrorCode.SESSION_EXPIRED, why);
-        sendClose(session, Deadlines.NONE, () -> {});
+        abandoned.add(session);
+        handOver.get().thenRun(() -> context.lock().run(() -> closeAbandoned(session)));
+    }
+
+    private void closeAbandoned() {
+        List.copyOf(abandoned).forEach(this::closeAbandoned);
+    }
+
+    private void closeAbandoned(ClientSession session) {
+        if (abandoned.remove(session)) {
+            sendClose(session, Deadlines.NONE, () -> {});
+        }
+        if (abandoned.isEmpty()) {
+            handOverLimit.stop();
+        }
     }
 
     /** The cluster says that the session has ended. */
@@ -423,6 +481,8 @@ public final class SessionKeeper {
     private void newCluster() {
         String why = "the cluster was created anew, and has nothing of the old one";
         knownEpoch = -1;
+        abandoned.clear();
+        handOverLimit.stop();
         sequenceBase = Math.max(highestSequence, current == null ? 0 : current.lastSequence());
         List.copyOf(closing).forEach(session -> settleCalls(session, ErrorCode.SESSION_EXPIRED, why));
         if (reclaiming != null) { // its epoch means nothing now
@@ -438,6 +498,7 @@ public final class SessionKeeper {
     /** Closes the session, and opens no other. Runs {@code done} as an effect when the cluster answers, or can't. */
     public void close(Runnable done, long deadlineNanos) {
         closed = true;
+        closeAbandoned();
         List.copyOf(paused).forEach(Repeats::resume);
         ClientSession session = current;
         if (session == null || session.state() == State.OPENING) {
@@ -480,6 +541,11 @@ public final class SessionKeeper {
 
     /** Sends the calls that were certainly not applied in the next session, if they may move. Fails the others. */
     private void settleCalls(ClientSession session, ErrorCode code, String why) {
+        for (PendingCall call : sender.calls()) {
+            if (call instanceof CacheCall ofCache && ofCache.session == session && !call.isDone()) {
+                sender.abort(call, failure(code, Outcome.UNKNOWN, why));
+            }
+        }
         for (CommandCall call : callsOf(session)) {
             if (call.binding == Binding.MOVES_TO_THE_NEXT_SESSION
                     && call.outcome() == Outcome.NOT_APPLIED

@@ -330,6 +330,11 @@ public final class ControlHub {
                             attach(call.getId(), call.getAttach(), sink);
                         }
                     }
+                    case CACHE -> {
+                        if (hasRoomFor(before, call.getCache().hasPoll(), sink)) {
+                            cache(call.getCache(), sink);
+                        }
+                    }
                     case KIND_NOT_SET -> {
                         counters.count(Counter.MALFORMED_CALLS);
                         sink.answer(Answer.refusedBeforeTheLog(
@@ -362,7 +367,7 @@ public final class ControlHub {
                 counters.countRefusal(refused.code());
             }
             Reply.OfAnswer reply = new Reply.OfAnswer(call.getId(), answer);
-            return call.getKindCase() == V1.Call.KindCase.READ ? reply.encoded() : reply;
+            return call.hasRead() || call.hasCache() ? reply.encoded() : reply;
         }
 
         private void request(DecodedRequest decoded, int before, Answer.Sink sink) {
@@ -388,6 +393,14 @@ public final class ControlHub {
                         request.session(),
                         state -> handle.run(),
                         () -> sink.answer(Answer.notKnownYet(request.session())));
+            }
+        }
+
+        private void cache(V1.CacheCall call, Answer.Sink sink) {
+            if (sessions.contains(call.getSession())) {
+                handler.handle(call, forwards(), sink);
+            } else {
+                sink.answer(unattached(call.getSession()));
             }
         }
 

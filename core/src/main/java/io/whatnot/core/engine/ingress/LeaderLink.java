@@ -1,6 +1,5 @@
 package io.whatnot.core.engine.ingress;
 
-import com.google.protobuf.ByteString;
 import io.whatnot.core.engine.base.Answer;
 import io.whatnot.core.engine.base.Counters;
 import io.whatnot.core.engine.base.Counters.Counter;
@@ -84,13 +83,29 @@ public final class LeaderLink {
 
     /** Forwards a request to the leader and passes the answer to {@code sink}. */
     void forward(DecodedRequest request, Answer.Sink sink) {
+        long session = request.request().session();
+        V1.Call.Builder call = V1.Call.newBuilder()
+                .setRequest(request.bytes())
+                .setSender(session == 0 ? request.sender() & Long.MAX_VALUE : 0);
+        forward(call, new Pending(session, request.bytes().size(), sink), request.isPriority());
+    }
+
+    /** The same for a call of a coherent cache. */
+    void forward(V1.CacheCall call, Answer.Sink sink) {
+        forward(
+                V1.Call.newBuilder().setCache(call),
+                new Pending(call.getSession(), call.getSerializedSize(), sink),
+                false);
+    }
+
+    private void forward(V1.Call.Builder call, Pending request, boolean isPriority) {
         LeaderStream to = current();
         if (to == null) {
-            sink.answer(
+            request.sink.answer(
                     Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, "this node knows no leader; try another node"));
         } else {
             counters.count(Counter.REQUESTS_FORWARDED);
-            to.forward(request, sink);
+            to.forward(call, request, isPriority);
         }
     }
 
@@ -150,10 +165,9 @@ public final class LeaderLink {
             return use.updateAndGet(now -> now == Use.NOTHING_SENT ? wanted : now);
         }
 
-        void forward(DecodedRequest decoded, Answer.Sink sink) {
-            long session = decoded.request().session();
-            ByteString request = decoded.bytes();
-            boolean isPriority = decoded.isPriority();
+        void forward(V1.Call.Builder call, Pending request, boolean isPriority) {
+            long session = request.session;
+            Answer.Sink sink = request.sink;
             if (calls.unanswered().size() >= (isPriority ? 2 * PENDING_MAX : PENDING_MAX)) {
                 sink.answer(Answer.tryLater("this node has " + PENDING_MAX + " requests in flight to the leader", 50));
                 return;
@@ -173,13 +187,8 @@ public final class LeaderLink {
                 }
                 attach(known);
             }
-            pendingBytes.addAndGet(request.size());
-            long id = calls.add(new Pending(session, request.size(), sink));
-            send(V1.Call.newBuilder()
-                    .setId(id)
-                    .setRequest(request)
-                    .setTrace(sink.trace())
-                    .setSender(session == 0 ? decoded.sender() & Long.MAX_VALUE : 0));
+            pendingBytes.addAndGet(request.bytes);
+            send(call.setId(calls.add(request)).setTrace(sink.trace()));
         }
 
         private void send(V1.Call.Builder call) {

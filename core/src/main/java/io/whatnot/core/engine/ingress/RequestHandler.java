@@ -109,13 +109,28 @@ public final class RequestHandler {
             sink.answer(Answer.refusedBeforeTheLog(ErrorCode.INVALID_ARGUMENT, SecretUser.REFUSAL));
         } else if (term != null) {
             term.propose(decoded, sink);
-        } else if (forwarded) {
-            sink.answer(Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, "this node is no longer the leader"));
-        } else if (!link.knowsLeader() && !log.waitsFor().isEmpty()) {
-            sink.answer(Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, log.waitsFor()));
-        } else {
+        } else if (mayForward(forwarded, sink)) {
             link.forward(decoded, sink);
         }
+    }
+
+    /** The same for a call of a coherent cache, which does not go into the log. */
+    void handle(V1.CacheCall call, boolean forwarded, Answer.Sink sink) {
+        LeaderTerm term = leadership.serving();
+        if (term != null) {
+            term.callCaches(call, sink);
+        } else if (mayForward(forwarded, sink)) {
+            link.forward(call, sink);
+        }
+    }
+
+    /** Refuses the call if not. */
+    private boolean mayForward(boolean forwarded, Answer.Sink sink) {
+        String why = forwarded ? "this node is no longer the leader" : link.knowsLeader() ? "" : log.waitsFor();
+        if (!why.isEmpty()) {
+            sink.answer(Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, why));
+        }
+        return why.isEmpty();
     }
 
     private static boolean mayActAs(String user, Peer peer, boolean forwarded) {

@@ -2,11 +2,15 @@ package io.whatnot.core.engine.leader;
 
 import io.whatnot.core.engine.base.Answer;
 import io.whatnot.core.engine.base.ReplicatedLog;
+import io.whatnot.core.engine.cache.CacheHub;
 import io.whatnot.core.engine.observe.RecoveryProgress;
+import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.SessionCommand;
+import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.state.State;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +32,10 @@ public final class LeaderTerm {
     private final TtlSharing ttlSharing;
     private final LeaderActivation activation;
     private final LeaderRequests requests;
+
+    /** Null until the leader serves. */
+    private volatile @Nullable CacheHub caches;
+
     private volatile boolean isServing;
 
     LeaderTerm(NodeParts node, TermLoop loop, Leadership.Listener listener) {
@@ -54,6 +62,7 @@ public final class LeaderTerm {
     private void serve() {
         // The time of a new cluster begins with 1: 0 stands for none.
         clock.start(Math.max(1, node.state().timeMillis()));
+        caches = new CacheHub(node.caches(), loop, node.state().timeMillis(), clock::now, proposer::tick);
         isServing = true;
         ticker.start();
         levels.start();
@@ -67,6 +76,13 @@ public final class LeaderTerm {
         activation.applied();
     }
 
+    void cachesChanged() {
+        CacheHub hub = caches;
+        if (hub != null) {
+            hub.applied();
+        }
+    }
+
     void deadlinesAre(State state) {
         ticker.applied(RecoveryProgress.nextTickMillis(state));
     }
@@ -76,6 +92,10 @@ public final class LeaderTerm {
         loop.end(() -> {
             ticker.stop();
             ttlSharing.releaseAll();
+            CacheHub hub = caches;
+            if (hub != null) {
+                hub.close();
+            }
         });
         proposer.stop();
     }
@@ -106,6 +126,16 @@ public final class LeaderTerm {
     /** Refuses a client's request, or appends it to the log. */
     public void propose(DecodedRequest request, Answer.Sink sink) {
         requests.propose(request, ttlSharing.guard(request.request().command(), sink));
+    }
+
+    /** Answers a call of a coherent cache, now or later. */
+    public void callCaches(V1.CacheCall call, Answer.Sink sink) {
+        String fenced = node.log().whyFenced();
+        if (fenced.isEmpty()) {
+            Objects.requireNonNull(caches).call(call, sink);
+        } else {
+            sink.answer(Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, fenced));
+        }
     }
 
     /** Runs a task that proposes several requests, so that they can share an entry. */

@@ -79,6 +79,14 @@ public final class Leadership {
         }
     }
 
+    /** Called when the history of the caches has an entry. */
+    public void cachesChanged() {
+        LeaderTerm term = current;
+        if (term != null) {
+            term.cachesChanged();
+        }
+    }
+
     /** Ends the present term, if there is one. It takes no more requests once this returns. */
     public void close() {
         LeaderTerm ending = current;

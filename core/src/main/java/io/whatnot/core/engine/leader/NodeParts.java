@@ -2,6 +2,7 @@ package io.whatnot.core.engine.leader;
 
 import io.whatnot.core.engine.base.AccessGate;
 import io.whatnot.core.engine.base.ReplicatedLog;
+import io.whatnot.core.engine.cache.CacheHistory;
 import io.whatnot.core.engine.observe.AuditTrail;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.commands.NamespaceStateMachine;
@@ -25,6 +26,7 @@ public record NodeParts(
         Scheduler scheduler,
         StoredTtl storedTtl,
         AccessGate accessGate,
+        CacheHistory caches,
         Supplier<@Nullable AuditTrail> audit) {
     State state() {
         return machine.state();

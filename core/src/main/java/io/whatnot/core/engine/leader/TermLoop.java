@@ -1,5 +1,6 @@
 package io.whatnot.core.engine.leader;
 
+import io.whatnot.core.engine.cache.CacheHub;
 import io.whatnot.core.time.Scheduler;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -8,7 +9,7 @@ import java.util.function.Consumer;
  * Runs the tasks of one term, one at a time, so the parts of a {@link LeaderTerm} need no locks. Once the term has ended,
  * their timers and the answers to their questions are dropped, so they need not stop either.
  */
-final class TermLoop implements Scheduler {
+final class TermLoop implements CacheHub.Term {
     private final long term;
     private final Executor serial;
     private final Scheduler scheduler;
@@ -31,8 +32,14 @@ final class TermLoop implements Scheduler {
     }
 
     /** The same for a task that somebody waits for: {@code ifOver} runs in its place. */
-    void run(Runnable task, Runnable ifOver) {
+    @Override
+    public void run(Runnable task, Runnable ifOver) {
         serial.execute(() -> (isOver ? ifOver : task).run());
+    }
+
+    @Override
+    public boolean isOver() {
+        return isOver;
     }
 
     /** Returns a callback for any thread, which goes on with {@code then} on the loop. */

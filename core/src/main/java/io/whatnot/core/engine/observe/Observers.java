@@ -27,6 +27,7 @@ public final class Observers {
     public enum Observer {
         WATCHES,
         WAITS,
+        CACHES,
         ANSWERS,
         PUSHES,
         STATISTICS,

@@ -42,6 +42,14 @@ public final class AccessRules {
         return state.access.isOn() ? new Check(state, state.sessions.require(session)).refuse(command) : null;
     }
 
+    /** Refuses a call outside the log if the session's user lacks a right at a path. Access control must be on. */
+    public static @Nullable Refused refuse(
+            State state, long session, Right right, String namespace, AbsolutePath path) {
+        String user = state.sessions.require(session).actor().user();
+        Rights rights = state.access.rights(user);
+        return refuse(rights, user, right, namespace, path, false, rights.deciding(right, namespace, path));
+    }
+
     /** Refuses a transaction's compare if the user may not read the element. */
     public static @Nullable Refused refuseCompare(State state, long session, String namespace, Compare compare) {
         AbsolutePath path = compare.path();

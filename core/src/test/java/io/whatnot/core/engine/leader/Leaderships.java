@@ -2,6 +2,7 @@ package io.whatnot.core.engine.leader;
 
 import io.whatnot.core.engine.base.AccessGate;
 import io.whatnot.core.engine.base.ReplicatedLog;
+import io.whatnot.core.engine.cache.CacheHistory;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.state.commands.NamespaceStateMachine;
 import io.whatnot.core.time.Scheduler;
@@ -30,6 +31,7 @@ public final class Leaderships {
                         scheduler,
                         storedTtl,
                         new AccessGate(),
+                        new CacheHistory(machine.state()),
                         () -> null),
                 new Leadership.Listener() {
                     @Override

@@ -1,0 +1,69 @@
+package io.whatnot.cache;
+
+import io.whatnot.client.internal.coherence.KeyHash;
+import io.whatnot.core.model.CacheKeys;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the keys and groups of one cache into hashes, on which all processes agree. */
+final class KeyHasher {
+    private final Function<Object, String> keyText;
+    private final List<Function<Object, ? extends @Nullable Object>> groupings;
+
+    KeyHasher(Settings settings) {
+        this.keyText = settings.keyText;
+        this.groupings = List.copyOf(settings.groupings);
+    }
+
+    KeyHash hash(Object key) {
+        String text = keyText.apply(Objects.requireNonNull(key, "the key is null"));
+        Objects.requireNonNull(text, "keyText has returned null, but must give each key a text");
+        return text.equals(KeyText.UNKNOWN) ? KeyHash.UNKNOWN : KeyHash.of(text);
+    }
+
+    /** Returns null if the cache has no groups here. Another process may have some, and the key may be in any of them. */
+    long @Nullable [] groupsOf(Object key) {
+        if (groupings.isEmpty()) {
+            return null;
+        }
+        long[] groups = new long[groupings.size()];
+        int count = 0;
+        for (Function<Object, ? extends @Nullable Object> grouping : groupings) {
+            Object group = grouping.apply(key);
+            if (group != null) {
+                groups[count++] = group(group);
+            }
+        }
+        return count == groups.length ? groups : Arrays.copyOf(groups, count);
+    }
+
+    /** The item of a key or a {@link KeyGroup}. */
+    long item(Object key) {
+        return key instanceof KeyGroup ? group(key) : hash(key).asKey();
+    }
+
+    CacheKeys items(Collection<?> keys) {
+        return keys.size() > CacheKeys.ITEMS_MAX
+                ? CacheKeys.ALL
+                : CacheKeys.of(keys.stream().mapToLong(this::item).toArray());
+    }
+
+    private static long group(Object name) {
+        return KeyHash.of(textOfGroup(name)).asGroup();
+    }
+
+    static String textOfGroup(Object name) {
+        try {
+            return name instanceof KeyGroup group ? textOfGroup(group.name()) : KeyText.of(name);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "a " + name.getClass().getTypeName()
+                            + " can't name a group of a coherent cache, because it has no text that is certainly the same in all processes. Use a string, number, UUID or enum, or a record or list of these",
+                    e);
+        }
+    }
+}

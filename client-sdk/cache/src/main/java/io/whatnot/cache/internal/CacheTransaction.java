@@ -1,0 +1,130 @@
+package io.whatnot.cache.internal;
+
+import io.whatnot.cache.CoherentCache.Lookup;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The evictions and the loaded values that wait for the end of a database transaction. Futures reach it from other threads. */
+public final class CacheTransaction implements CacheScope {
+    /** For each cache. Beyond it, loaded values are dropped. */
+    private static final int LOADS_MAX = 1_000;
+
+    private record Loaded<V>(TransactionalCache<V> cache, Lookup<V> miss, V value) {}
+
+    private final OptionalLong beganNanos;
+    private final @Nullable CacheTransaction suspended;
+    private final Consumer<CompletableFuture<Runnable>> await;
+    private final Evictions evictions = new Evictions();
+
+    /** The caches to clear for methods that have failed before their keys were known. Mostly the transaction is rolled back then. */
+    public final Evictions ifCommitted = new Evictions();
+
+    private final Map<TransactionalCache<?>, Map<Object, Loaded<?>>> loads = new HashMap<>();
+    private volatile boolean isChecked;
+    private boolean hasEnded;
+
+    /**
+     * @param beganNanos a {@link System#nanoTime} before any of its sources read anything; empty if none is known
+     * @param suspended the transaction around it. If that is of another manager, it still has its connection, so a change may be part
+     *     of that one
+     * @param await waits for a step of {@link Evictions}, and runs its result
+     */
+    public CacheTransaction(
+            OptionalLong beganNanos,
+            @Nullable CacheTransaction suspended,
+            Consumer<CompletableFuture<Runnable>> await) {
+        this.await = await;
+        this.beganNanos = beganNanos;
+        this.suspended = suspended;
+    }
+
+    public synchronized boolean isOpen() {
+        return !hasEnded;
+    }
+
+    @Override
+    public boolean hasTransaction() {
+        return isOpen() || suspended != null;
+    }
+
+    @Override
+    public boolean evicts(TransactionalCache<?> cache, Object key) {
+        return evictions.has(cache, key)
+                || ifCommitted.has(cache, key)
+                || (suspended != null && suspended.evicts(cache, key));
+    }
+
+    @Override
+    public synchronized <V> @Nullable V loaded(TransactionalCache<V> cache, Object key) {
+        @SuppressWarnings("unchecked") // it is kept under its own cache
+        Loaded<V> loaded = (Loaded<V>) loads.getOrDefault(cache, Map.of()).get(key);
+        return loaded != null && loaded.miss.canStore() ? loaded.value : null;
+    }
+
+    /** Keeps a loaded value until the commit, because it may show changes that are never committed. */
+    @Override
+    public synchronized <V> void offer(TransactionalCache<V> cache, Object key, Lookup<V> miss, Supplier<V> value) {
+        if (!hasEnded && !evicts(cache, key)) {
+            Map<Object, Loaded<?>> ofCache = loads.computeIfAbsent(cache, unused -> new HashMap<>());
+            if (ofCache.size() < LOADS_MAX) {
+                ofCache.put(key, new Loaded<>(cache, miss, value.get()));
+            }
+        }
+    }
+
+    @Override
+    public boolean evictAtEnd(TransactionalCache<?> cache, @Nullable Object key, Consumer<RuntimeException> report) {
+        if (suspended != null) {
+            suspended.evictAtEnd(cache, key, report);
+        }
+        synchronized (this) {
+            if (hasEnded) {
+                return false;
+            }
+            evictions.add(cache, key, report);
+        }
+        if (isChecked) { // a later callback, or a listener of the flush
+            check();
+        }
+        return true;
+    }
+
+    /** Forgets the loaded values, after a rollback to a savepoint. */
+    public synchronized void dropLoads() {
+        loads.clear();
+    }
+
+    /** Before the commit. Throws what the application's handler throws if the evictions would fail. */
+    public void check() {
+        isChecked = true;
+        ifCommitted.moveTo(evictions);
+        await.accept(evictions.check());
+    }
+
+    /**
+     * Evicts whatever the outcome, because an inner transaction may have committed the change. Does nothing a second time. Throws what
+     * the application's handler throws if an eviction fails.
+     */
+    public void end(boolean hasCommitted) {
+        synchronized (this) {
+            hasEnded = true;
+            if (hasCommitted) {
+                loads.values().forEach(ofCache -> ofCache.forEach(this::store));
+            }
+            loads.clear();
+        }
+        ifCommitted.drop();
+        await.accept(evictions.send("the transaction has " + (hasCommitted ? "committed" : "ended")));
+    }
+
+    private <V> void store(Object key, Loaded<V> loaded) {
+        if (!evicts(loaded.cache, key)) {
+            loaded.cache.storeIfUnwrittenSince(beganNanos, loaded.miss, loaded.value);
+        }
+    }
+}

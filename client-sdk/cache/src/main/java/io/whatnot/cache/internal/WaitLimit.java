@@ -1,0 +1,83 @@
+package io.whatnot.cache.internal;
+
+import io.whatnot.cache.CoherentCache;
+import io.whatnot.client.Outcome;
+import io.whatnot.client.WhatnotException;
+import io.whatnot.core.model.ErrorCode;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Limits how many callers wait for slow evictions. Each holds a thread, and mostly a connection to the database. So without a limit,
+ * an outage of the cluster would stop requests that need neither.
+ */
+public final class WaitLimit {
+    private static final int WAITING_MAX_DEFAULT = 4;
+
+    /** Everybody may wait so long, which outlasts an election and the default time-out of a dead reader together. */
+    private static final long SLOW_SECONDS = 6;
+
+    private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final AtomicInteger waiting = new AtomicInteger();
+    private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARNING_NANOS);
+    private volatile int waitingMax = WAITING_MAX_DEFAULT;
+
+    public void waitingMax(int callers) {
+        waitingMax = callers;
+    }
+
+    /** Like {@link #limit}, but also fails if the evictions that follow this step could not wait. */
+    CompletableFuture<Void> admit(TransactionalCache<?> cache, CompletableFuture<Void> step) {
+        boolean isCrowded = cache.slowSteps().get() > 0 && waiting.get() >= waitingMax;
+        return isCrowded && !step.isCompletedExceptionally() ? refused(cache) : limit(List.of(cache), step);
+    }
+
+    /** Ends as the step does, or fails if it is slow and too many wait. The step goes on. */
+    CompletableFuture<Void> limit(List<TransactionalCache<?>> caches, CompletableFuture<Void> step) {
+        if (step.isDone()) {
+            return step;
+        }
+        CompletableFuture<Boolean> isSlow = step.handle((nothing, failure) -> false)
+                .completeOnTimeout(true, SLOW_SECONDS, TimeUnit.SECONDS)
+                .thenApply(slow -> slow && count(caches, step));
+        TransactionalCache<?> cache = caches.get(0);
+        if (caches.stream().anyMatch(each -> each.slowSteps().get() > 0)) {
+            return asOneOfFew(cache, step);
+        }
+        // The JDK's timer has one thread, on which the caller must not go on.
+        return isSlow.thenCompose(slow -> slow ? isSlow.thenComposeAsync(same -> asOneOfFew(cache, step)) : step);
+    }
+
+    private static boolean count(List<TransactionalCache<?>> caches, CompletableFuture<Void> step) {
+        caches.forEach(cache -> cache.slowSteps().incrementAndGet());
+        step.whenComplete(
+                (nothing, failure) -> caches.forEach(cache -> cache.slowSteps().decrementAndGet()));
+        return true;
+    }
+
+    private CompletableFuture<Void> asOneOfFew(TransactionalCache<?> cache, CompletableFuture<Void> step) {
+        int max = waitingMax;
+        return waiting.getAndUpdate(now -> now < max ? now + 1 : now) < max
+                ? step.whenComplete((nothing, failure) -> waiting.decrementAndGet())
+                : refused(cache);
+    }
+
+    private CompletableFuture<Void> refused(TransactionalCache<?> cache) {
+        String why =
+                "evictions take longer than " + SLOW_SECONDS + " s, because the cluster does not answer or a process"
+                        + " that has read the cache has stopped, and " + waitingMax + " callers wait already, which"
+                        + " is the limit (whatnot.cache.waiting-max)";
+        long now = System.nanoTime();
+        long warned = warnedNanos.get();
+        if (now - warned >= WARNING_NANOS && warnedNanos.compareAndSet(warned, now)) {
+            LoggerFactory.getLogger(CoherentCache.class)
+                    .warn("changes of the cache \"{}\" fail for now: {}", cache.name(), why);
+        }
+        return CompletableFuture.failedFuture(new WhatnotException(ErrorCode.UNAVAILABLE, Outcome.UNKNOWN, why));
+    }
+}

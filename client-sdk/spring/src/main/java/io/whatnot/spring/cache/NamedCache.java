@@ -1,0 +1,124 @@
+package io.whatnot.spring.cache;
+
+import io.whatnot.cache.CoherentCache;
+import io.whatnot.cache.CoherentCache.Lookup;
+import io.whatnot.cache.internal.CacheScope;
+import io.whatnot.cache.internal.LoadQueue;
+import io.whatnot.cache.internal.TransactionalCache;
+import io.whatnot.cache.internal.WaitLimit;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache;
+import org.springframework.cache.Cache.ValueWrapper;
+import org.springframework.cache.interceptor.CacheErrorHandler;
+
+/** What all {@linkplain CacheHandle handles} of one name share. */
+public final class NamedCache {
+    private record Load(Lookup<ValueWrapper> miss, CompletableFuture<ValueWrapper> result) {}
+
+    private final TransactionalCache<ValueWrapper> core;
+    /** The latest asynchronous load of each key, while it runs. */
+    private final Map<Object, Load> loads = new ConcurrentHashMap<>();
+
+    private final Shared shared;
+    private final ValueCopier copier;
+    private final LoadQueue loadQueue = new LoadQueue();
+    private final AtomicBoolean hasWarnedOfPut = new AtomicBoolean();
+
+    /** What the caches of a manager share. */
+    public record Shared(
+            Supplier<@Nullable CacheScope> scopes, Supplier<CacheErrorHandler> handler, WaitLimit waitLimit) {}
+
+    public NamedCache(String name, CoherentCache<Object, ValueWrapper> entries, boolean storesByCopy, Shared shared) {
+        this.shared = shared;
+        this.copier = new ValueCopier(name, storesByCopy);
+        this.core = new TransactionalCache<>(name, entries, shared.waitLimit);
+    }
+
+    public TransactionalCache<ValueWrapper> core() {
+        return core;
+    }
+
+    public String name() {
+        return core.name();
+    }
+
+    public CoherentCache<Object, ValueWrapper> entries() {
+        return core.entries();
+    }
+
+    /** A new handle, for the call whose caches Spring is resolving on this thread, if there is one. */
+    public Cache handle() {
+        CacheCall call = CacheCall.resolving();
+        if (call != null) {
+            call.uses(this);
+        }
+        return handle(call);
+    }
+
+    Cache handle(@Nullable CacheCall call) {
+        return new CacheHandle(this, call);
+    }
+
+    /** That of the current thread; null if it reads only current data. */
+    @Nullable
+    CacheScope scope() {
+        return shared.scopes.get();
+    }
+
+    Supplier<CacheErrorHandler> handler() {
+        return shared.handler;
+    }
+
+    /** See {@link ValueCopier#wrap}. */
+    ValueWrapper wrap(@Nullable Object value) {
+        return copier.wrap(value);
+    }
+
+    LoadQueue loadQueue() {
+        return loadQueue;
+    }
+
+    void warnOfPut() {
+        if (!hasWarnedOfPut.getAndSet(true)) {
+            Adapter.LOG.warn(
+                    "the cache \"{}\" stores only what it has loaded. Its put and putIfAbsent evict the key and store"
+                            + " nothing, so putIfAbsent can't tell who was first. Use @Cacheable or get(key, loader);"
+                            + " keep data that has no other source in elements of the namespace",
+                    name());
+        }
+    }
+
+    /** Shares a running load of the key if no eviction has come since it began. Otherwise calls the loader. */
+    CompletableFuture<?> loadOnce(
+            Object key, Lookup<ValueWrapper> miss, Supplier<? extends CompletableFuture<?>> loader) {
+        Load own = new Load(miss, new CompletableFuture<>());
+        Load load = loads.merge(key, own, (running, next) -> running.miss.canStore() ? running : next);
+        if (load.equals(own)) {
+            try {
+                loader.get().thenApply(this::wrap).whenComplete((value, failure) -> end(key, own, value, failure));
+            } catch (RuntimeException | Error e) {
+                end(key, own, null, e);
+                throw e;
+            }
+        }
+        return load.result.<@Nullable Object>thenApply(
+                ValueWrapper::get); // a caller that cancels must not fail the others
+    }
+
+    private void end(Object key, Load load, @Nullable ValueWrapper value, @Nullable Throwable failure) {
+        if (value != null) {
+            load.miss.store(value);
+            loads.remove(key, load);
+            load.result.complete(value);
+        } else {
+            loads.remove(key, load);
+            load.result.completeExceptionally(Objects.requireNonNull(failure));
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.whatnot.spring.cache;
+
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** When the thread's web request began. The persistence context of {@code open-in-view} is no older. */
+public final class RequestStart implements AutoCloseable {
+    private static final ThreadLocal<@Nullable Long> NANOS = new ThreadLocal<>();
+
+    private final boolean isOutermost = NANOS.get() == null;
+
+    /** Notes the time, until it is closed. */
+    public RequestStart() {
+        if (isOutermost) {
+            NANOS.set(System.nanoTime());
+        }
+    }
+
+    /** Empty outside of requests, and in their asynchronous parts. */
+    static OptionalLong ofThread() {
+        Long nanos = NANOS.get();
+        return nanos == null ? OptionalLong.empty() : OptionalLong.of(nanos);
+    }
+
+    @Override
+    public void close() {
+        if (isOutermost) {
+            NANOS.remove();
+        }
+    }
+}

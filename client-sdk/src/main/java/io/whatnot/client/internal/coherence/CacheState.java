@@ -1,0 +1,92 @@
+package io.whatnot.client.internal.coherence;
+
+import io.whatnot.client.Namespace;
+import io.whatnot.client.Outcome;
+import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.base.Errors;
+import io.whatnot.core.model.CacheKeys;
+import io.whatnot.core.model.CachePaths;
+import io.whatnot.core.model.ErrorCode;
+import java.lang.ref.WeakReference;
+import java.util.BitSet;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** What a client knows and does for the cache at one path. All cache objects of that path share it. Guarded by the client lock. */
+final class CacheState {
+    private static final BitSet NO_STRIPES = new BitSet();
+
+    final CacheClient client;
+    final Namespace namespace;
+    final CachePaths paths;
+    final Subscription subscription;
+    final Registration registration;
+
+    /** Only cache objects and their entries keep it. Caches have no end, so the application may simply forget one. */
+    WeakReference<WriteTimes> times = new WeakReference<>(null);
+
+    /** The stripes in which an update is running. It is only replaced. */
+    private volatile BitSet updating = NO_STRIPES;
+
+    CacheState(CacheClient client, Namespace namespace, CachePaths paths) {
+        this.client = client;
+        this.namespace = namespace;
+        this.paths = paths;
+        this.subscription = new Subscription(this);
+        this.registration = new Registration(this);
+    }
+
+    Coherence open(long entriesMax, long timeoutMillis, LongSupplier clockNanos) {
+        WriteTimes shared = times.get();
+        if (shared == null) {
+            shared = new WriteTimes(subscription, clockNanos);
+            times = new WeakReference<>(shared);
+        }
+        shared.growFor(entriesMax);
+        subscription.limitTimeout(timeoutMillis);
+        return new Coherence(this, shared);
+    }
+
+    /** Needs no lock. */
+    boolean isUpdating(KeyHash key) {
+        BitSet now = updating;
+        return !now.isEmpty() && (key.equals(KeyHash.UNKNOWN) || now.get(key.stripe()));
+    }
+
+    /**
+     * Records writes for the client's next generation. Returns null if nobody reads the cache.
+     *
+     * @param nowUpdating null if that has not changed
+     */
+    @Nullable
+    WriteTimes record(long generation, CacheKeys written, @Nullable CacheKeys nowUpdating) {
+        WriteTimes shared = times.get();
+        if (shared != null) {
+            shared.record(generation, written, updating);
+        }
+        if (nowUpdating != null) {
+            updating = nowUpdating.size() == 0 ? NO_STRIPES : nowUpdating.stripes();
+        }
+        return shared;
+    }
+
+    /** The failure of a change that should not begin, because the client is cut off; otherwise null. */
+    @Nullable
+    WhatnotException refusal() {
+        if (client.hasLeft()) {
+            return Errors.closed();
+        }
+        String why = client.sessions.cutOff();
+        return why == null
+                ? null
+                : new WhatnotException(
+                        ErrorCode.UNAVAILABLE,
+                        Outcome.NOT_APPLIED,
+                        "this process can't reach its cluster, so it can't invalidate keys of " + paths + ": " + why);
+    }
+
+    @Override
+    public String toString() {
+        return paths.toString();
+    }
+}

@@ -1,0 +1,243 @@
+package io.whatnot.client.internal.coherence;
+
+import io.whatnot.client.Outcome;
+import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.base.RestartableTimer;
+import io.whatnot.client.internal.connection.CallHandler;
+import io.whatnot.client.internal.connection.Deadlines;
+import io.whatnot.client.internal.session.CacheCall;
+import io.whatnot.client.internal.session.ClientSession;
+import io.whatnot.client.internal.session.SessionKeeper;
+import io.whatnot.client.internal.session.TimeBound;
+import io.whatnot.core.model.CacheKeys;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.model.Revision;
+import io.whatnot.core.protocol.v1.V1;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the leader for the changes of all subscribed caches, with one call at a time. Each call acknowledges the answer before it.
+ * Only an answer that the client has applied extends its right to serve. Guarded by the client lock.
+ */
+final class ChangePoller {
+    private static final long WAIT_MILLIS_MAX = 1_000;
+    private static final int JOINS_MAX = 1_000;
+    private static final long RETRY_MILLIS = 200;
+
+    /** How often it asks whether a node of an earlier release has been replaced. */
+    private static final long PROBE_MILLIS = 3_000;
+
+    private final CacheClient client;
+    private final SessionKeeper sessions;
+    private final RestartableTimer nextPoll;
+
+    // By the sequences of their leases, which all belong to the current session.
+    private final Map<Long, Subscription> joining = new LinkedHashMap<>();
+    private final Map<Long, Subscription> serving = new LinkedHashMap<>();
+
+    private @Nullable Poll running;
+    private boolean isSupported = true;
+    private boolean isAskingForTime;
+    private long waitMillis;
+
+    // Of the last answer that the client has applied.
+    private long revision;
+    private TimeBound.Deadline time = TimeBound.Deadline.NONE;
+
+    // By the lease clock, the cluster has not reached that time before the first, nor ended the session before the
+    // second.
+    private volatile long answeredNanos;
+    private volatile long sessionEndNanos;
+
+    ChangePoller(CacheClient client) {
+        this.client = client;
+        this.sessions = client.sessions;
+        this.nextPoll = client.context.timer(this::poll);
+        this.waitMillis = Math.min(WAIT_MILLIS_MAX, client.context.options().sessionTtlMillis() / 4);
+    }
+
+    /** False while the client's node or its leader is of an earlier release. */
+    boolean isSupported() {
+        return isSupported;
+    }
+
+    /** Whether all writers still wait for a reader with this time-out. Needs no lock. */
+    boolean isRecent(long timeoutNanos) {
+        long now = sessions.leaseNanos();
+        return now - answeredNanos < timeoutNanos && now - sessionEndNanos < 0;
+    }
+
+    void add(long lease, Subscription subscription) {
+        joining.put(lease, subscription);
+        waitMillis = Math.min(waitMillis, subscription.timeoutMillis() / 3);
+        if (!isSupported) {
+            nextPoll.startIfStopped(PROBE_MILLIS);
+        } else if (running == null || running.joins.isEmpty()) { // the leader answers one with joins at once
+            poll();
+        }
+    }
+
+    void remove(long lease) {
+        joining.remove(lease);
+        Subscription subscription = serving.remove(lease);
+        if (subscription != null) {
+            subscription.suspendAt(revision);
+        }
+        if (isSupported || client.hasLeft()) { // else each recall would put off the next probe
+            stopIfIdle();
+        }
+    }
+
+    void stopIfIdle() {
+        if (isEmpty()) {
+            stop();
+        }
+    }
+
+    private boolean isEmpty() {
+        return joining.isEmpty() && serving.isEmpty();
+    }
+
+    private void poll() {
+        stop();
+        ClientSession session = sessions.current();
+        if (session != null && session.id() != 0 && !(isEmpty() && isSupported)) {
+            running = new Poll(session);
+            sessions.sender().submit(running.call);
+        }
+    }
+
+    private void stop() {
+        nextPoll.stop();
+        if (running != null) {
+            sessions.sender().cancel(running.call);
+            running = null;
+        }
+    }
+
+    private final class Poll implements CallHandler {
+        final ClientSession session;
+        final CacheCall call;
+
+        /** Those of the latest attempt. */
+        Set<Long> joins = Set.of();
+
+        Poll(ClientSession session) {
+            this.session = session;
+            this.call = new CacheCall(sessions, session, waitMillis, this::writeTo, Deadlines.NONE, this);
+        }
+
+        private void writeTo(V1.CacheCall.Builder message) {
+            V1.PollCaches.Builder poll = V1.PollCaches.newBuilder().setAfter(serving.isEmpty() ? 0 : revision);
+            joins = Set.of();
+            if (isSupported && !joining.isEmpty()) {
+                joins = new HashSet<>();
+                joining.entrySet().stream().limit(JOINS_MAX).forEach(join -> {
+                    joins.add(join.getKey());
+                    poll.addJoins(V1.JoinCache.newBuilder()
+                            .setLease(join.getKey())
+                            .setAfter(join.getValue().position()));
+                });
+            }
+            message.setPoll(poll);
+        }
+
+        @Override
+        public void answered(Answered answer) {
+            running = null;
+            Result result = answer.result();
+            if (CacheCall.isUnknownTo(result)) {
+                client.tellOfOlderRelease("A node of the cluster is of an earlier release");
+                support(false);
+                if (!isEmpty()) {
+                    nextPoll.start(PROBE_MILLIS);
+                }
+            } else if (!isSupported) {
+                support(true);
+            } else if (result instanceof Result.CacheChanges changes
+                    && session.isOpenIn(Revision.epochOf(changes.revision()))) {
+                apply(changes, this);
+                poll();
+            } else if (result instanceof Refused refused && refused.code() == ErrorCode.COMPACTED) {
+                serving.values().forEach(subscription -> subscription.suspendAt(revision));
+                joining.putAll(serving);
+                serving.clear();
+                poll();
+            } else {
+                nextPoll.start(RETRY_MILLIS);
+            }
+        }
+
+        @Override
+        public void failed(WhatnotException why) {
+            running = null;
+            nextPoll.start(RETRY_MILLIS);
+        }
+    }
+
+    private void support(boolean now) {
+        if (isSupported != now) {
+            isSupported = now;
+            Stream.concat(joining.values().stream(), serving.values().stream())
+                    .toList()
+                    .forEach(Subscription::restart);
+        }
+    }
+
+    private void apply(Result.CacheChanges changes, Poll poll) {
+        Map<CacheState, CacheKeys> written = new HashMap<>();
+        Map<CacheState, CacheKeys> updating = new HashMap<>();
+        for (Result.CacheChange change : changes.caches()) {
+            Subscription subscription = (poll.joins.contains(change.lease()) ? joining : serving).get(change.lease());
+            if (subscription != null && !change.denied().isEmpty()) {
+                subscription.failed(
+                        new WhatnotException(ErrorCode.PERMISSION_DENIED, Outcome.NOT_APPLIED, change.denied()));
+            } else if (subscription != null) {
+                written.put(subscription.cache, change.written());
+                updating.put(subscription.cache, change.updating());
+                if (change.written().hasWholeStripe()) {
+                    client.tellOfOlderRelease("A writer has locked " + subscription.cache + ", as earlier releases do");
+                }
+            }
+        }
+        client.drop(written, updating);
+        revision = changes.revision();
+        time = new TimeBound.Deadline(changes.timeMillis(), poll.session.epoch());
+        extend(poll.session);
+        for (Result.CacheChange change : changes.caches()) {
+            Subscription subscription = poll.joins.contains(change.lease()) ? joining.remove(change.lease()) : null;
+            if (subscription != null) {
+                serving.put(change.lease(), subscription);
+                subscription.joined();
+            }
+        }
+        askForTimeIfBehind(poll.session);
+    }
+
+    private void extend(ClientSession session) {
+        answeredNanos = session.notReachedBefore(time);
+        sessionEndNanos = session.aliveUntilNanos();
+    }
+
+    /** Cluster time stands still during an election. Until a command is answered, the client must assume that it has not. */
+    private void askForTimeIfBehind(ClientSession session) {
+        if (!isAskingForTime && TimeUnit.NANOSECONDS.toMillis(sessions.leaseNanos() - answeredNanos) > waitMillis / 2) {
+            isAskingForTime = true;
+            sessions.askForTime(session, () -> {
+                isAskingForTime = false;
+                if (session.isOpenIn(time.epoch())) {
+                    extend(session);
+                }
+            });
+        }
+    }
+}

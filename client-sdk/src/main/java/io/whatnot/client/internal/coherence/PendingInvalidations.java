@@ -1,0 +1,129 @@
+package io.whatnot.client.internal.coherence;
+
+import io.whatnot.client.internal.base.Owners;
+import io.whatnot.client.internal.recipe.Retries;
+import io.whatnot.core.model.CacheKeys;
+import io.whatnot.core.model.ErrorCode;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys whose data has changed, but whose invalidation has failed. The client repeats it until it succeeds, and its log and health
+ * tell of that. Keys that belong together stay together, and each cache is in one batch. Guarded by the client lock.
+ */
+final class PendingInvalidations {
+    /** For each cache. Beyond it, the cache is emptied. */
+    private static final int KEYS_MAX = 1_000;
+
+    private static final Duration WAIT = Duration.ofMinutes(1);
+
+    private final CacheClient client;
+
+    /** Each cache here counts as one running change. */
+    private final Map<CacheState, Batch> batches = new LinkedHashMap<>();
+
+    PendingInvalidations(CacheClient client) {
+        this.client = client;
+    }
+
+    void add(Invalidation failed, Throwable why) {
+        if (failed.keys().size() > 1
+                && Futures.hasCode(why, ErrorCode.PERMISSION_DENIED)) { // one cache must not hold up the others
+            failed.keys().forEach((cache, keys) -> add(new Invalidation(Map.of(cache, keys)), why));
+            return;
+        }
+        List<Batch> related = failed.keys().keySet().stream()
+                .map(batches::get)
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
+        Batch batch = related.isEmpty() ? new Batch(failed, why) : related.get(0);
+        related.stream().skip(1).forEach(other -> batch.add(other.end()));
+        batch.add(failed.keys());
+    }
+
+    void stop() {
+        batches.values().forEach(batch -> batch.retries.stop());
+    }
+
+    private final class Batch {
+        /** Those of the running attempt, and those that have come since. */
+        private final Map<CacheState, CacheKeys> all = new LinkedHashMap<>();
+
+        private final Map<CacheState, CacheKeys> unsent = new LinkedHashMap<>();
+        private final Retries retries;
+
+        Batch(Invalidation first, Throwable why) {
+            this.retries = new Retries(
+                    client.context,
+                    client.context.logger(PendingInvalidations.class),
+                    "the invalidation of changed keys in " + first,
+                    this::send);
+            failed(why);
+        }
+
+        void add(Map<CacheState, CacheKeys> more) {
+            more.forEach((cache, keys) -> {
+                if (batches.put(cache, this) == null) {
+                    cache.registration.changeBegins();
+                }
+                all.merge(cache, keys, Batch::bounded);
+                unsent.merge(cache, keys, Batch::bounded);
+            });
+        }
+
+        private static CacheKeys bounded(CacheKeys some, CacheKeys more) {
+            CacheKeys both = some.and(more);
+            return both.size() > KEYS_MAX ? CacheKeys.ALL : both;
+        }
+
+        private void send() {
+            Invalidation due = new Invalidation(new LinkedHashMap<>(all));
+            unsent.clear();
+            due.attempt(Owners.FRESH, WAIT)
+                    .whenComplete((nothing, failure) -> client.context.lock().run(() -> answered(failure)));
+        }
+
+        private void answered(@Nullable Throwable failure) {
+            if (all.isEmpty()) {
+                return; // another batch has taken its keys
+            }
+            if (failure == null) {
+                Map<CacheState, CacheKeys> rest = new LinkedHashMap<>(unsent);
+                retries.succeeded();
+                end();
+                if (!rest.isEmpty()) {
+                    add(rest);
+                    retries.after(0);
+                }
+            } else if (all.size() > 1 && Futures.hasCode(failure, ErrorCode.PERMISSION_DENIED)) {
+                PendingInvalidations.this.add(new Invalidation(end()), Futures.causeOf(failure));
+            } else {
+                failed(Futures.causeOf(failure));
+            }
+        }
+
+        private void failed(Throwable why) {
+            if (!client.hasLeft()) {
+                retries.failed(why.getMessage() + ". Other processes may serve old values meanwhile");
+            }
+        }
+
+        /** Gives up its keys. */
+        Map<CacheState, CacheKeys> end() {
+            Map<CacheState, CacheKeys> keys = new LinkedHashMap<>(all);
+            for (CacheState cache : keys.keySet()) {
+                batches.remove(cache);
+                cache.registration.changeEnds();
+            }
+            all.clear();
+            unsent.clear();
+            retries.stop();
+            return keys;
+        }
+    }
+}

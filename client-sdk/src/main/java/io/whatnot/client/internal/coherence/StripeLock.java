@@ -1,0 +1,108 @@
+package io.whatnot.client.internal.coherence;
+
+import io.whatnot.client.Compare;
+import io.whatnot.client.LeaseContext;
+import io.whatnot.client.LeaseLostException;
+import io.whatnot.client.LossReason;
+import io.whatnot.client.Op;
+import io.whatnot.core.model.CacheKeys;
+import io.whatnot.core.model.CachePaths;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.LeaseCommand;
+import io.whatnot.core.model.Target;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The slow way to reach readers, which works with all releases: an EXCLUSIVE lease on the keys' stripes recalls their leases. Subscribers
+ * then find that lease in the leader's history. Readers of earlier releases find that their notes are gone. Both drop these stripes.
+ */
+final class StripeLock {
+    /** How often a write begins, if it loses its lease or its session each time before it is ready. */
+    private static final int ATTEMPTS_MAX = 3;
+
+    private StripeLock() {}
+
+    /** Locks all caches before it releases any, so that none can load an old value from another. */
+    static CompletableFuture<Void> invalidate(Invalidation invalidation, String owner, Duration wait) {
+        List<CacheState> inOrder = invalidation.keys().keySet().stream()
+                .sorted(Comparator.comparing(cache -> cache.paths.root()))
+                .toList();
+        return repeatedIfLost(() -> {
+            Queue<LeaseContext> held = new ConcurrentLinkedQueue<>();
+            CompletableFuture<?> steps = CompletableFuture.completedFuture(null);
+            for (CacheState cache : inOrder) {
+                List<Target> targets = targets(
+                        cache, Objects.requireNonNull(invalidation.keys().get(cache)));
+                steps = steps.thenCompose(before -> acquire(cache, targets, owner, wait))
+                        .thenAccept(held::add)
+                        .thenCompose(granted -> deleteNotes(cache));
+            }
+            return steps.thenRun(() -> held.forEach(lease -> requireHeld(lease, invalidation)))
+                    .whenComplete((nothing, failure) -> held.forEach(LeaseContext::releaseAsync));
+        });
+    }
+
+    static List<Target> targets(CacheState cache, CacheKeys keys) {
+        return targets(cache, CachePaths.STRIPES, keys, LeaseCommand.TARGETS_MAX);
+    }
+
+    /** The keys' stripes in a section, or the whole section if they are too many. */
+    static List<Target> targets(CacheState cache, String section, CacheKeys keys, int targetsMax) {
+        String path = cache.paths.resolve(section).toString();
+        BitSet stripes = keys.stripes();
+        return stripes.cardinality() > targetsMax
+                ? List.of(Target.prefix(path))
+                : stripes.stream()
+                        .mapToObj(stripe -> Target.element(path + "/" + stripe))
+                        .toList();
+    }
+
+    static CompletableFuture<LeaseContext> acquire(
+            CacheState cache, List<Target> targets, String owner, Duration wait) {
+        return cache.namespace
+                .leaseAll(targets.toArray(Target[]::new))
+                .owner(owner)
+                .label(CachePaths.WRITER_LABEL)
+                .waitTimeout(wait)
+                .acquireAsync();
+    }
+
+    /** It deletes those of all stripes, so that writes are fast again as soon as the last older process is gone. */
+    static CompletableFuture<Void> deleteNotes(CacheState cache) {
+        String notes = cache.paths.resolve(CachePaths.NOTES).toString();
+        return cache.namespace
+                .transact()
+                .when(Compare.exists(notes))
+                .then(Op.deleteRecursive(notes))
+                .commitAsync()
+                .thenRun(() -> {});
+    }
+
+    /** A reader that got its lease meanwhile may not have noticed the write. */
+    static void requireHeld(LeaseContext lease, Invalidation of) {
+        if (!lease.isHeld()) {
+            throw new LeaseLostException(
+                    LossReason.UNPROVEN, "a write of " + of + " lost its lease before it could begin; repeat it");
+        }
+    }
+
+    static <T extends @Nullable Object> CompletableFuture<T> repeatedIfLost(Supplier<CompletableFuture<T>> attempt) {
+        CompletableFuture<T> outcome = Futures.attempt(attempt);
+        for (int number = 1; number < ATTEMPTS_MAX; number++) {
+            outcome = outcome.exceptionallyCompose(
+                    failure -> Futures.hasCode(failure, ErrorCode.LEASE_LOST, ErrorCode.SESSION_EXPIRED)
+                            ? attempt.get()
+                            : CompletableFuture.failedFuture(failure));
+        }
+        return outcome;
+    }
+}

@@ -1,0 +1,290 @@
+package io.whatnot.client.internal.coherence;
+
+import io.whatnot.client.LeaseContext;
+import io.whatnot.client.LeaseRequest;
+import io.whatnot.client.LeaseStamp;
+import io.whatnot.client.LossReason;
+import io.whatnot.client.internal.base.Backoff;
+import io.whatnot.client.internal.base.ClientContext;
+import io.whatnot.client.internal.base.Problems;
+import io.whatnot.client.internal.base.RestartableTimer;
+import io.whatnot.client.internal.lease.KeptLease;
+import io.whatnot.core.model.CachePaths;
+import io.whatnot.core.model.ErrorCode;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's right to serve the entries of one cache. It needs a SHARED lease on all stripes, which tells the leader whom writers must
+ * wait for, and recent answers from the {@link ChangePoller}. Entries outlast the lease, if the leader can tell what was written
+ * meanwhile. Guarded by the client lock.
+ *
+ * <p>A node of an earlier release answers no polls. The client then relies on a lease alone, whose label makes all writers recall it.
+ */
+final class Subscription {
+    private static final LeaseStamp NO_RIGHT = () -> false;
+    private static final Backoff PAUSES = new Backoff(20, 5_000);
+    private static final Backoff PAUSES_IN_OUTAGE = new Backoff(20, 200);
+
+    /** Each refusal is logged, and rights seldom change. */
+    private static final long DENIED_MILLIS = TimeUnit.MINUTES.toMillis(1);
+
+    private enum State {
+        /** The next miss subscribes. */
+        IDLE,
+        /** It has a lease, or asks for one. */
+        ACTIVE,
+        /** It becomes idle after a pause. */
+        PAUSED,
+        /** It subscribes after a pause, so that it is back before the leader has forgotten what it has missed. */
+        RECONNECTING,
+        CLOSED
+    }
+
+    final CacheState cache;
+    private final CacheClient client;
+    private final ClientContext context;
+    private final RestartableTimer pause;
+    private final Problems.Entry health;
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
+    private volatile State state = State.IDLE;
+    private volatile LeaseStamp right = NO_RIGHT;
+    private @Nullable KeptLease lease;
+    private @Nullable WritersWatch writers;
+
+    /** The shortest that a cache object has asked for. It never grows, so it is at most that of the lease's label. */
+    private long timeoutMillis = Long.MAX_VALUE;
+
+    /** While it does not serve: the revision up to which the client has applied the cache's changes; 0 if there is none. */
+    private long position;
+
+    private int failures;
+    private boolean hasWarned;
+
+    Subscription(CacheState cache) {
+        this.cache = cache;
+        this.client = cache.client;
+        this.context = client.context;
+        this.pause = context.timer(this::pauseIsOver);
+        this.health = context.problems().of(cache.toString());
+    }
+
+    /** Needs no lock. The second look is for a thread that has stalled, while other caches have got later answers. */
+    boolean mayServe() {
+        LeaseStamp now = right;
+        return now.isValid() && now.equals(right);
+    }
+
+    /** See {@link Coherence#subscribe}. Needs no lock. */
+    CompletableFuture<Void> want() {
+        if (state == State.IDLE) {
+            context.lock().run(() -> {
+                if (state == State.IDLE) {
+                    acquire();
+                }
+            });
+        }
+        return started;
+    }
+
+    void limitTimeout(long millis) {
+        timeoutMillis = Math.min(timeoutMillis, millis);
+    }
+
+    long timeoutMillis() {
+        return timeoutMillis;
+    }
+
+    long position() {
+        return position;
+    }
+
+    void forgetPosition() {
+        position = 0;
+    }
+
+    // ---- beginning
+
+    /** It never waits in the queue, because it would keep the writers of other stripes waiting behind it. */
+    private void acquire() {
+        if (client.hasLeft()) {
+            close();
+            return;
+        }
+        state = State.ACTIVE;
+        boolean polls = client.poller.isSupported();
+        LeaseRequest request = cache.namespace
+                .lease(cache.paths.resolve(CachePaths.STRIPES).toString())
+                .prefix()
+                .shared()
+                .cached()
+                .waitTimeout(Duration.ZERO)
+                .label(polls ? CachePaths.subscriberLabel(timeoutMillis) : "reader of a cache");
+        context.lock()
+                .later(() -> Futures.attempt(request::acquireAsync)
+                        .whenComplete((use, failure) -> context.lock().run(() -> {
+                            if (failure == null) {
+                                granted(use, polls);
+                            } else {
+                                failed(Futures.causeOf(failure));
+                            }
+                        })));
+    }
+
+    private void granted(LeaseContext use, boolean polls) {
+        KeptLease kept = KeptLease.after(use, this::leaseEnded);
+        lease = kept;
+        if (kept == null) {
+            failed(null);
+        } else if (state == State.CLOSED) {
+            release();
+        } else if (polls != client.poller.isSupported()) {
+            restart();
+        } else {
+            client.poller.add(kept.sequence(), this);
+            if (!polls) {
+                position = 0;
+                writers = new WritersWatch(cache, () -> serve(kept), this::failed);
+            }
+        }
+    }
+
+    /** The client has applied all that the cache has missed. */
+    void joined() {
+        KeptLease kept = Objects.requireNonNull(lease);
+        ChangePoller poller = client.poller;
+        long timeoutNanos = (long) (TimeUnit.MILLISECONDS.toNanos(timeoutMillis)
+                * (1 - context.options().drift()));
+        serve(() -> {
+            kept.touch();
+            return poller.isRecent(timeoutNanos);
+        });
+    }
+
+    private void serve(LeaseStamp proof) {
+        right = proof;
+        failures = 0;
+        hasWarned = false;
+        health.clear();
+        tellStarted();
+    }
+
+    private void tellStarted() {
+        if (!started.isDone()) {
+            context.lock().later(() -> started.complete(null));
+        }
+    }
+
+    // ---- ending
+
+    /** Serves nothing until it has joined again, from this revision. */
+    void suspendAt(long revision) {
+        right = NO_RIGHT;
+        position = revision;
+    }
+
+    private void leaseEnded(@Nullable LossReason why) {
+        boolean hasServed = !right.equals(NO_RIGHT);
+        release();
+        if (why == LossReason.REVOKED) { // answers may have left out this cache before the client knew
+            position = 0;
+        }
+        if (why != null) {
+            pause(State.RECONNECTING, 0);
+        } else if (hasServed) {
+            state = State.IDLE;
+        } else {
+            failed(null);
+        }
+    }
+
+    /** Takes another lease, because the nodes' release has changed. */
+    void restart() {
+        release();
+        acquire();
+    }
+
+    /** @param why null if the client could not keep the lease */
+    void failed(@Nullable Throwable why) {
+        release();
+        tellStarted();
+        if (state == State.CLOSED || client.hasLeft()) {
+            close();
+        } else if (why == null || Futures.hasCode(why, ErrorCode.LOCK_TIMEOUT)) {
+            pause(State.PAUSED, PAUSES.millis(++failures, context.random()));
+        } else if (Futures.hasCode(why, ErrorCode.PERMISSION_DENIED)) {
+            health.report(
+                    "stores nothing, because it would not hear of changes. Give its user the right to watch and to lock at that path. The refusal: "
+                            + why.getMessage());
+            warn(why);
+            pause(State.PAUSED, DENIED_MILLIS);
+        } else if (Futures.hasCode(
+                why, ErrorCode.UNAVAILABLE, ErrorCode.TIMEOUT, ErrorCode.RECOVERING, ErrorCode.SESSION_EXPIRED)) {
+            warn(why);
+            pause(State.RECONNECTING, PAUSES_IN_OUTAGE.millis(++failures, context.random()));
+        } else {
+            health.report("stores nothing: " + why.getMessage());
+            warn(why);
+            pause(State.PAUSED, PAUSES.millis(++failures, context.random()));
+        }
+    }
+
+    private void warn(Throwable why) {
+        if (!hasWarned) {
+            hasWarned = true;
+            context.lock()
+                    .later(() -> context.logger(Subscription.class)
+                            .warn("{} stays correct, but calls its loader for each read: {}", cache, why.getMessage()));
+        }
+    }
+
+    private void pause(State next, long millis) {
+        if (client.hasLeft()) {
+            close();
+        } else {
+            state = next;
+            pause.start(millis);
+        }
+    }
+
+    /** What {@code health()} reports must be tried again, also if nobody reads. */
+    private void pauseIsOver() {
+        if (state == State.RECONNECTING || hasWarned) {
+            acquire();
+        } else {
+            state = State.IDLE;
+        }
+    }
+
+    private void release() {
+        right = NO_RIGHT;
+        if (lease != null) {
+            KeptLease ending = lease;
+            lease = null;
+            client.poller.remove(ending.sequence());
+            ending.release();
+        }
+        if (writers != null) {
+            writers.close();
+            writers = null;
+        }
+    }
+
+    /** The client is closing. A lease ends with its session. */
+    void stopRetrying() {
+        if (lease == null) {
+            close();
+        }
+    }
+
+    void close() {
+        state = State.CLOSED;
+        release();
+        pause.stop();
+        health.clear();
+        tellStarted();
+    }
+}

@@ -1,0 +1,202 @@
+package io.whatnot.client.internal.coherence;
+
+import io.whatnot.core.model.CacheKeys;
+import java.util.BitSet;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * When a process has learnt of the latest write of each key of a cache. It knows only hashes, so it removes no entries; each entry
+ * compares itself with these times. Its size is fixed, so a time can be later than the true one. It changes under the client lock,
+ * and any thread may read it.
+ */
+final class WriteTimes {
+    private static final int SLOTS_MIN = 16;
+    private static final int SLOTS_MAX = 4_096;
+
+    /** When the client has applied some writes. */
+    static final class Moment {
+        static final Moment NEVER = new Moment(-1);
+
+        final long generation;
+
+        /** A time after all caches had these writes; empty until they have. */
+        private volatile OptionalLong nanos = OptionalLong.empty();
+
+        Moment(long generation) {
+            this.generation = generation;
+        }
+
+        boolean isBefore(long otherNanos) {
+            OptionalLong own = nanos;
+            return generation < 0 || (own.isPresent() && own.getAsLong() - otherNanos < 0);
+        }
+
+        Moment orLater(Moment other) {
+            return other.generation > generation ? other : this;
+        }
+    }
+
+    /**
+     * The latest write among the hashes that share a slot. So a key that is written all the time harms no other.
+     *
+     * @param ofOthers no other hash of the slot was written after this
+     */
+    private record Slot(long item, Moment written, Moment ofOthers) {}
+
+    /** Exists from the first write of one of its keys. */
+    private static final class Stripe {
+        final AtomicReferenceArray<@Nullable Slot> slots;
+        volatile Moment cleared = Moment.NEVER;
+        volatile Moment updated = Moment.NEVER;
+
+        Stripe(int slots) {
+            this.slots = new AtomicReferenceArray<>(slots);
+        }
+
+        int indexOf(long item) {
+            return (int) item & (slots.length() - 1);
+        }
+    }
+
+    final Subscription subscription;
+    private final LongSupplier clockNanos;
+    private final AtomicReferenceArray<@Nullable Stripe> stripes = new AtomicReferenceArray<>(CacheKeys.STRIPES);
+
+    /** Only for {@link #droppedStripes}, so it needs no synchronization. */
+    private final boolean[] hasEntries = new boolean[CacheKeys.STRIPES];
+
+    private final AtomicLong droppedStripes = new AtomicLong();
+    private int slotsPerStripe = SLOTS_MIN;
+    private volatile Moment cleared = new Moment(0);
+    private volatile Moment anyGroup = Moment.NEVER;
+    private volatile Moment latest = cleared;
+    private volatile long latestGeneration;
+
+    WriteTimes(Subscription subscription, LongSupplier clockNanos) {
+        this.subscription = subscription;
+        this.clockNanos = clockNanos;
+        published();
+    }
+
+    /** A larger cache gets more memory to tell its keys apart. */
+    void growFor(long entries) {
+        int wanted = (int) Math.min(SLOTS_MAX, entries / CacheKeys.STRIPES * 4);
+        slotsPerStripe = Math.max(slotsPerStripe, Integer.highestOneBit(wanted));
+    }
+
+    // ---- reading
+
+    /** All writes up to this generation are recorded. */
+    long latestGeneration() {
+        return latestGeneration;
+    }
+
+    /** @param groups null if the key may be in any */
+    Moment lastWrite(long key, long @Nullable [] groups) {
+        Moment last = cleared.orLater(lastWrite(key));
+        if (groups == null) {
+            return last.orLater(anyGroup);
+        }
+        for (long group : groups) {
+            last = last.orLater(lastWrite(group));
+        }
+        return last;
+    }
+
+    private Moment lastWrite(long item) {
+        if (CacheKeys.kindOf(item) == CacheKeys.Kind.ALL) {
+            return latest;
+        }
+        Stripe stripe = stripes.get(CacheKeys.stripeOf(item));
+        if (stripe == null) {
+            return Moment.NEVER;
+        }
+        Slot slot = stripe.slots.get(stripe.indexOf(item));
+        return slot == null ? stripe.cleared : stripe.cleared.orLater(slot.item == item ? slot.written : slot.ofOthers);
+    }
+
+    /** The end of the latest update in the key's stripe. Its change may have come long after its keys. */
+    Moment lastUpdate(long key) {
+        Stripe stripe = stripes.get(CacheKeys.stripeOf(key));
+        return stripe == null ? Moment.NEVER : stripe.updated;
+    }
+
+    void loadBegins(long key) {
+        hasEntries[CacheKeys.stripeOf(key)] = true;
+    }
+
+    long droppedStripes() {
+        return droppedStripes.get();
+    }
+
+    // ---- changing
+
+    /**
+     * Outdates all entries of the keys whose loads have begun, or will begin, in an earlier generation. Call it once for each.
+     *
+     * @param updated the stripes in which an update has run until now
+     */
+    void record(long generation, CacheKeys written, BitSet updated) {
+        Moment now = new Moment(generation);
+        for (int i = 0; i < written.size(); i++) {
+            record(written.get(i), now);
+        }
+        for (int stripe = updated.nextSetBit(0); stripe >= 0; stripe = updated.nextSetBit(stripe + 1)) {
+            stripe(stripe).updated = now;
+        }
+        latest = now;
+        latestGeneration = generation;
+    }
+
+    private void record(long item, Moment now) {
+        int number = CacheKeys.stripeOf(item);
+        switch (CacheKeys.kindOf(item)) {
+            case ALL -> {
+                cleared = now;
+                IntStream.range(0, CacheKeys.STRIPES).forEach(this::countDrop);
+            }
+            case STRIPE -> {
+                stripe(number).cleared = now;
+                countDrop(number);
+            }
+            case GROUP -> {
+                anyGroup = now;
+                put(stripe(number), item, now);
+            }
+            case KEY -> put(stripe(number), item, now);
+        }
+    }
+
+    private static void put(Stripe stripe, long item, Moment now) {
+        int index = stripe.indexOf(item);
+        Slot before = stripe.slots.get(index);
+        Moment ofOthers = before == null ? Moment.NEVER : before.item == item ? before.ofOthers : before.written;
+        stripe.slots.set(index, new Slot(item, now, ofOthers));
+    }
+
+    private Stripe stripe(int number) {
+        Stripe stripe = stripes.get(number);
+        if (stripe == null) {
+            stripe = new Stripe(slotsPerStripe);
+            stripes.set(number, stripe);
+        }
+        return stripe;
+    }
+
+    private void countDrop(int stripe) {
+        if (hasEntries[stripe]) {
+            hasEntries[stripe] = false;
+            droppedStripes.incrementAndGet();
+        }
+    }
+
+    /** The generation of the latest record has begun. */
+    void published() {
+        latest.nanos = OptionalLong.of(clockNanos.getAsLong());
+    }
+}

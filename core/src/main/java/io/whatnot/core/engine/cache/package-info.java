@@ -1,0 +1,11 @@
+/**
+ * The nodes' part in coherent caches; {@code caches.md}, beside {@code whatnot.proto}, has the protocol. The state machine knows nothing
+ * of caches: it sees leases and ephemeral elements. Every node finds their events in a {@link CacheHistory}, and the leader's
+ * {@link CacheHub} passes them to readers and tells writers when that is done.
+ */
+@NullMarked
+@Internal
+package io.whatnot.core.engine.cache;
+
+import io.whatnot.core.annotation.Internal;
+import org.jspecify.annotations.NullMarked;
