@@ -8,11 +8,14 @@ import io.whatnot.compare.clients.Clients;
 import io.whatnot.compare.clients.Connections;
 import io.whatnot.compare.clients.EtcdClients;
 import io.whatnot.compare.clients.HazelcastClients;
+import io.whatnot.compare.clients.InfinispanCaches;
 import io.whatnot.compare.clients.RedisClients;
 import io.whatnot.compare.clients.RedissonClients;
+import io.whatnot.compare.clients.SharedCache;
 import io.whatnot.compare.clients.WhatnotClients;
 import io.whatnot.compare.clients.ZooKeeperClients;
 import io.whatnot.compare.load.CacheLoads;
+import io.whatnot.compare.load.CacheMix;
 import io.whatnot.compare.load.CacheableLoad;
 import io.whatnot.compare.load.ElementLoads;
 import io.whatnot.compare.load.FloorLoad;
@@ -121,9 +124,27 @@ public final class ClientMain {
             case ONE_CACHE -> CacheLoads.hitsInCaches(whatnot(1), folder, 1);
             case MANY_CACHES -> CacheLoads.hitsInCaches(whatnot(1), folder, 100);
             case CACHEABLE -> CacheableLoad.of(springCaches(), connections);
+            case MIX_3_1 -> mix(3, folder).rate(0.01);
+            case MIX_3_10 -> mix(3, folder).rate(0.1);
+            case MIX_12_1 -> mix(12, folder).rate(0.01);
+            case MIX_12_10 -> mix(12, folder).rate(0.1);
+            case LOADS -> mix(12, folder).loadsInTenThousand();
+            case STALE -> mix(3, folder).staleReadsPerSecond();
+            case READERS_10 -> mix(1 + 10, folder).writeTime();
+            case READERS_50 -> mix(1 + 50, folder).writeTime();
             case UPDATE -> CacheLoads.updates(whatnot(CacheLoads.READERS + 1), folder);
             case LOCK_TIME -> LockLoads.latency(whatnot(1)::blockingMutex, folder);
         };
+    }
+
+    private CacheMix mix(int instances, String folder) throws Exception {
+        SharedCache.Factory system = switch (contender) {
+            case WHATNOT, RELEASE -> whatnot(instances).sharedCaches(folder, 2 * CacheMix.KEYS);
+            case REDISSON -> new RedissonClients(addresses, instances, connections).sharedCaches(folder);
+            case INFINISPAN -> new InfinispanCaches(connections);
+            default -> throw new IllegalStateException(contender.title + " has no shared cache.");
+        };
+        return new CacheMix(system, instances, contender.isWhatnot());
     }
 
     private CacheManager springCaches() {
@@ -146,7 +167,8 @@ public final class ClientMain {
             case HAZELCAST -> new HazelcastClients(addresses, count, connections);
             case REDIS -> new RedisClients(addresses, count, connections);
             case REDISSON -> new RedissonClients(addresses, count, connections);
-            case CAFFEINE, ELASTIC, FLOOR -> throw new IllegalStateException(contender.title + " has no such clients.");
+            case CAFFEINE, ELASTIC, FLOOR, INFINISPAN ->
+                throw new IllegalStateException(contender.title + " has no such clients.");
         };
         clients.createFolder(folder);
         return clients;

@@ -14,6 +14,8 @@ enum Contender {
     HAZELCAST("Hazelcast CP"),
     REDIS("Redis"),
     REDISSON("Redisson"),
+    /** Embedded caches in one process, without servers. */
+    INFINISPAN("Infinispan"),
     /** Four processes that only pass bytes; see {@link FloorNode}. */
     FLOOR("the floor"),
     /** A cache in one process, without servers. */
@@ -40,6 +42,6 @@ enum Contender {
 
     /** Hazelcast's open-source edition keeps its log only in memory. */
     boolean hasLogOnDisk() {
-        return this != HAZELCAST && this != CAFFEINE && this != ELASTIC && this != FLOOR;
+        return this != HAZELCAST && this != CAFFEINE && this != ELASTIC && this != FLOOR && this != INFINISPAN;
     }
 }

@@ -79,6 +79,6 @@ record Options(boolean quick, boolean disk, List<Trial> trials, List<Contender> 
 
     /** The rows share what the starts and the warm-up have left of this time. */
     Duration total() {
-        return time(Duration.ofSeconds(disk ? 330 : 1_100));
+        return time(Duration.ofSeconds(disk ? 330 : 1_400));
     }
 }

@@ -56,6 +56,12 @@ final class Processes {
         return java;
     }
 
+    /** Gives a process a network of its own, which has only loopback. */
+    static ProcessBuilder isolated(ProcessBuilder process) {
+        process.command().addAll(0, List.of("unshare", "-rn", "sh", "-c", "ip link set lo up && exec \"$@\"", "-"));
+        return process;
+    }
+
     /** A JVM with Java's default flags, as most applications have. */
     static ProcessBuilder defaultJava(String mainClass, List<String> arguments) {
         return java(List.of(), mainClass, arguments);

@@ -5,6 +5,7 @@ import static io.whatnot.compare.Contender.ELASTIC;
 import static io.whatnot.compare.Contender.ETCD;
 import static io.whatnot.compare.Contender.FLOOR;
 import static io.whatnot.compare.Contender.HAZELCAST;
+import static io.whatnot.compare.Contender.INFINISPAN;
 import static io.whatnot.compare.Contender.REDIS;
 import static io.whatnot.compare.Contender.REDISSON;
 import static io.whatnot.compare.Contender.WHATNOT;
@@ -41,6 +42,14 @@ enum Row {
     ONE_CACHE("hits per second in a cache with 100,000 entries", 1, WHATNOT),
     MANY_CACHES("the same in 100 caches with 1,000 entries each", 1, WHATNOT),
     CACHEABLE("hits of a `@Cacheable` method per second, with 1,000 entries", 1, WHATNOT, REDIS, REDISSON, CAFFEINE),
+    MIX_3_1("cache operations per second, 3 instances, 1 % writes", 12, WHATNOT, REDISSON, INFINISPAN),
+    MIX_3_10("cache operations per second, 3 instances, 10 % writes", 12, WHATNOT, REDISSON, INFINISPAN),
+    MIX_12_1("cache operations per second, 12 instances, 1 % writes", 12, WHATNOT, REDISSON, INFINISPAN),
+    MIX_12_10("cache operations per second, 12 instances, 10 % writes", 12, WHATNOT, REDISSON, INFINISPAN),
+    LOADS("loads in 10,000 operations, 12 instances, 1 % writes (lower is better)", 12, WHATNOT, REDISSON, INFINISPAN),
+    STALE("stale reads per second, 3 instances, 1 % writes, loads of 1 ms", 12, WHATNOT, REDISSON, INFINISPAN),
+    READERS_10("µs for an `invalidate` with 10 readers, p50 (lower is better)", 1, WHATNOT),
+    READERS_50("µs for an `invalidate` with 50 readers, p50 (lower is better)", 1, WHATNOT),
     UPDATE("µs for an `update` with 10 readers, p50 (lower is better)", 1, WHATNOT),
     LOCK_TIME("µs for a plain lock and release, p50 (lower is better)", 1, WHATNOT);
 
@@ -68,8 +77,9 @@ enum Row {
         return Duration.ofSeconds(
                 switch (this) {
                     case OWN_PATHS_CACHED, ELASTIC_64 -> 40;
+                    case MIX_3_1 -> 30;
                     case UPDATE -> 15;
-                    case HAND_OVERS, CACHEABLE -> 6;
+                    case HAND_OVERS, CACHEABLE, MIX_12_1, LOADS, READERS_10 -> 6;
                     default -> 0;
                 });
     }

@@ -44,6 +44,8 @@ final class RunningSystem {
                     : Processes.java("2g", ClientMain.class.getName(), arguments);
             if (contender == Contender.RELEASE) {
                 client = Processes.withRelease(client);
+            } else if (contender == Contender.INFINISPAN) {
+                client = Processes.isolated(client);
             }
             client.redirectError(Redirect.appendTo(
                     site.logs().resolve(contender.id() + "-client.log").toFile()));

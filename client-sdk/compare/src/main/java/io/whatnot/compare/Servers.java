@@ -50,7 +50,7 @@ final class Servers {
             case ZOOKEEPER -> startZooKeeper(folder);
             case HAZELCAST -> startHazelcast(folder);
             case REDIS, REDISSON -> startRedis(folder);
-            case CAFFEINE -> List.of();
+            case CAFFEINE, INFINISPAN -> List.of();
         };
     }
 

@@ -44,7 +44,7 @@ record Table(List<Contender> columns, Results results, long warmUpSeconds) {
         String figure = results.figure(cell)
                 .map(value -> Double.isFinite(value) ? number(value) : "over " + warmUpSeconds)
                 .orElse("");
-        if (cell.contender().column() == Contender.WHATNOT || cell.row() == Row.WARM_UP) {
+        if (cell.contender().column() == Contender.WHATNOT || cell.row() == Row.WARM_UP || cell.row() == Row.STALE) {
             return figure;
         }
         return results.ratio(Cell.ours(cell.row()), cell)

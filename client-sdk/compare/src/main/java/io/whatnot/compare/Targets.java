@@ -58,7 +58,7 @@ final class Targets {
                     "Caffeine with expiry",
                     ours(Row.CACHE_HITS),
                     new Cell(Row.CACHE_HITS, Contender.CAFFEINE),
-                    0.7,
+                    0.8,
                     0.9),
             new Target(
                     "a hit with 100 caches", "the same with one", ours(Row.MANY_CACHES), ours(Row.ONE_CACHE), 0.5, 0.9),
@@ -76,6 +76,22 @@ final class Targets {
                     ours(Row.HAND_OVERS),
                     0.5,
                     0.8),
+            of(Row.MIX_3_1, Contender.RELEASE, 5, 15),
+            of(Row.MIX_3_10, Contender.RELEASE, 5, 15),
+            of(Row.MIX_12_1, Contender.RELEASE, 5, 15),
+            of(Row.MIX_12_10, Contender.RELEASE, 5, 15),
+            of(Row.MIX_3_1, Contender.INFINISPAN, 0.4, 1),
+            of(Row.MIX_3_10, Contender.INFINISPAN, 0.4, 1),
+            of(Row.MIX_12_1, Contender.INFINISPAN, 0.8, 2),
+            of(Row.MIX_12_10, Contender.INFINISPAN, 0.8, 2),
+            of(Row.LOADS, Contender.INFINISPAN, 1.2, 1),
+            new Target(
+                    "the time of `invalidate` with 50 readers",
+                    "the same with 10",
+                    ours(Row.READERS_50),
+                    ours(Row.READERS_10),
+                    5,
+                    3),
             plain("plain locks, one worker", Row.LOCKS_1, 2.3, 4),
             plain("plain locks, 64 workers", Row.LOCKS_64, 6.5, 10),
             plain("plain locks, 256 workers", Row.LOCKS_256, 8, 16),
@@ -96,6 +112,10 @@ final class Targets {
             plain("the time of an event", Row.EVENT, 0.8, 0.5));
 
     private Targets() {}
+
+    private static Target of(Row row, Contender other, double limit, double aim) {
+        return new Target(row.title, other.title, ours(row), new Cell(row, other), limit, aim);
+    }
 
     private static Target plain(String workload, Row row, double limit, double aim) {
         return new Target(workload, "ZooKeeper", ours(row), new Cell(row, Contender.ZOOKEEPER), limit, aim);

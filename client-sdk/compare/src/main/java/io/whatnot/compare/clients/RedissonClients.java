@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentMap;
 import org.redisson.Redisson;
+import org.redisson.api.RLocalCachedMap;
 import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
 import org.redisson.api.options.LocalCachedMapOptions;
@@ -38,5 +39,14 @@ public final class RedissonClients implements Clients {
     /** A map with a copy in this process, which other processes invalidate without waiting. */
     public ConcurrentMap<Object, Object> localCache() {
         return clients.get(0).getLocalCachedMap(LocalCachedMapOptions.name("local-cache"));
+    }
+
+    /** The same for all clients. A miss asks Redis before it calls the loader. */
+    public SharedCache.Factory sharedCaches(String name) {
+        return (client, loader) -> {
+            RLocalCachedMap<Integer, Long> cache =
+                    clients.get(client).getLocalCachedMap(LocalCachedMapOptions.name(name));
+            return SharedCache.aside(cache, loader, cache::fastPutIfAbsent, cache::fastRemove);
+        };
     }
 }

@@ -1,5 +1,6 @@
 package io.whatnot.compare.clients;
 
+import io.whatnot.cache.CoherentCache;
 import io.whatnot.client.Consistency;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
@@ -40,6 +41,15 @@ public final class WhatnotClients implements Clients {
 
     public Namespace namespace(int client) {
         return clients.get(client);
+    }
+
+    public SharedCache.Factory sharedCaches(String path, int entries) {
+        return (client, loader) -> {
+            CoherentCache<Integer, Long> cache = CoherentCache.in(namespace(client), path)
+                    .maximumSize(entries)
+                    .build(loader::applyAsLong);
+            return new SharedCache(cache::get, cache::invalidate);
+        };
     }
 
     @Override

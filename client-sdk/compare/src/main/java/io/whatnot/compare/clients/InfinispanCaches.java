@@ -1,0 +1,63 @@
+package io.whatnot.compare.clients;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.IntToLongFunction;
+import org.infinispan.Cache;
+import org.infinispan.configuration.cache.CacheMode;
+import org.infinispan.configuration.cache.ConfigurationBuilder;
+import org.infinispan.configuration.global.GlobalConfigurationBuilder;
+import org.infinispan.manager.DefaultCacheManager;
+import org.infinispan.remoting.transport.jgroups.JGroupsTransport;
+
+/** Embedded Infinispan, with synchronous invalidation over TCP on loopback, and with its call for values that come from a database. */
+public final class InfinispanCaches implements SharedCache.Factory {
+    private static final String STACK = """
+            <config xmlns="urn:org:jgroups">
+              <TCP bind_addr="127.0.0.1" bind_port="%d" port_range="0" tcp_nodelay="true" diag.enabled="false"/>
+              <TCPPING initial_hosts="127.0.0.1[%d]" port_range="0"/>
+              <pbcast.NAKACK2 use_mcast_xmit="false"/><UNICAST3/><pbcast.STABLE/>
+              <pbcast.GMS join_timeout="1000" print_local_addr="false"/><FRAG4/>
+            </config>""";
+
+    private final Connections connections;
+    private int firstPort;
+
+    public InfinispanCaches(Connections connections) {
+        this.connections = connections;
+    }
+
+    /** Infinispan silently uses multicast if it ignores a stack, so this checks the address. */
+    @Override
+    public SharedCache open(int instance, IntToLongFunction loader) throws Exception {
+        int port = freePort();
+        firstPort = instance == 0 ? port : firstPort;
+        Path stack = Files.writeString(Files.createTempFile("stack", ".xml"), STACK.formatted(port, firstPort));
+        GlobalConfigurationBuilder global = GlobalConfigurationBuilder.defaultClusteredBuilder();
+        global.transport().addProperty(JGroupsTransport.CONFIGURATION_FILE, stack.toString());
+        DefaultCacheManager manager = connections.add(new DefaultCacheManager(global.build()));
+        Files.delete(stack);
+        if (!manager.getPhysicalAddresses().contains("127.0.0.1:" + port)
+                || manager.getMembers().size() != instance + 1) {
+            throw new IllegalStateException("Infinispan has not formed one cluster on loopback: "
+                    + manager.getPhysicalAddresses() + " has the members " + manager.getMembers());
+        }
+        manager.defineConfiguration(
+                "cache",
+                new ConfigurationBuilder()
+                        .clustering()
+                        .cacheMode(CacheMode.INVALIDATION_SYNC)
+                        .build());
+        Cache<Integer, Long> cache = manager.getCache("cache");
+        return SharedCache.aside(cache, loader, cache::putForExternalRead, cache::remove);
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+}
