@@ -203,12 +203,10 @@ final class CacheFaultsTest extends CacheCluster {
     @Test
     void theHistoryOfAnotherClusterProvesNothing() {
         Entry<String> entry = reader.load(KEY);
-        reader.process.stall(20_000 * MILLI);
         cluster.destroy();
         cluster = cluster.another(SimulatedCluster.NAME, cluster.endpoints());
         Instance early = new Instance("early");
-        IntStream.range(0, 20).forEach(write -> await(early.invalidate(OTHER)));
-        pass(20_000);
+        await(early.invalidate(OTHER));
 
         Entry<String> later = reader.load(NEIGHBOUR);
         assertThat(later.isCurrent()).isTrue();

@@ -65,7 +65,7 @@ public final class CacheClient {
 
     private void sweep() {
         for (CacheState cache : List.copyOf(caches.values())) {
-            if (cache.times.refersTo(null) && cache.registration.isGone()) {
+            if (cache.times.refersTo(null) && cache.registration.isGone() && !cache.subscription.isAcquiring()) {
                 cache.subscription.close();
                 caches.remove(cache.paths);
             }

@@ -165,8 +165,11 @@ final class ChangePoller {
                 support(true);
             } else if (result instanceof Result.CacheChanges changes
                     && session.isOpenIn(Revision.epochOf(changes.revision()))) {
-                apply(changes, this);
-                poll();
+                try {
+                    apply(changes, this);
+                } finally { // after a full heap, it gets the same changes again
+                    poll();
+                }
             } else if (result instanceof Refused refused && refused.code() == ErrorCode.COMPACTED) {
                 serving.values().forEach(subscription -> subscription.suspendAt(revision));
                 joining.putAll(serving);

@@ -90,6 +90,11 @@ final class Subscription {
         return started;
     }
 
+    /** A successor for the same path would share the lease that is on its way. */
+    boolean isAcquiring() {
+        return state == State.ACTIVE && lease == null;
+    }
+
     void limitTimeout(long millis) {
         timeoutMillis = Math.min(timeoutMillis, millis);
     }
@@ -191,8 +196,9 @@ final class Subscription {
         release();
         if (why == LossReason.REVOKED) { // answers may have left out this cache before the client knew
             position = 0;
-        }
-        if (why != null) {
+            state = State.IDLE;
+            tellStarted();
+        } else if (why != null) {
             pause(State.RECONNECTING, 0);
         } else if (hasServed) {
             state = State.IDLE;

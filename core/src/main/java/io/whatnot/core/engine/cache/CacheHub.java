@@ -97,6 +97,10 @@ public final class CacheHub {
 
     private final Map<Long, Reader> readers = new LinkedHashMap<>();
     private final List<Answer.Sink> unflushed = new ArrayList<>();
+
+    /** Stays set after an error, such as a full heap, by which a held poll may have missed its news. */
+    private boolean isTelling;
+
     private int waiting;
     private long pollsDueMillis = NEVER;
     private long waitsDueMillis = NEVER;
@@ -155,7 +159,7 @@ public final class CacheHub {
         List<CachePaths> caches = new ArrayList<>();
         for (String path : await.getCachesList()) {
             CachePaths cache = CachePaths.of(await.getNamespace(), path);
-            cache.resolve(CachePaths.WRITERS); // refuses a path that leaves no room
+            cache.resolve(CachePaths.NOTES); // refuses a path that leaves no room
             caches.add(cache);
         }
         return caches;
@@ -202,9 +206,12 @@ public final class CacheHub {
     // ---- entries
 
     private void advanceTo(State state) {
+        boolean wasInterrupted = isTelling;
+        isTelling = true;
         List<Event> events = view.advanceTo(state);
         boolean readersChanged = false;
-        if (events == null) {
+        if (events == null || wasInterrupted) {
+            view.forgetLeases();
             readers.values().forEach(reader -> release(reader, gap()));
         } else {
             tell(CacheView.newsIn(events));
@@ -212,6 +219,7 @@ public final class CacheHub {
                 readersChanged |= event.kind() == CacheHistory.Kind.READERS;
             }
         }
+        isTelling = false;
         if (state.timeMillis() >= pollsDueMillis) { // all together, so that one entry serves them
             pollsDueMillis = NEVER;
             readers.values().forEach(reader -> tell(reader, Map.of()));

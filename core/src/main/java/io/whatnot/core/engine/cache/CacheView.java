@@ -43,14 +43,13 @@ final class CacheView {
         return state;
     }
 
-    /** Moves to a later state of the history. Returns the events on the way; null if some are missing. */
+    /** Moves to a later state of the history. Returns the events on the way; null if some are missing, and the leases must be forgotten. */
     @Nullable
     List<Event> advanceTo(State next) {
         long before = state.revision();
         state = next;
         List<Event> events = eventsAfter(before);
         if (events == null) {
-            leases.clear();
             return null;
         }
         for (Event event : events) {
@@ -65,6 +64,10 @@ final class CacheView {
     @Nullable
     List<Event> eventsAfter(long revision) {
         return revision == state.revision() ? List.of() : history.between(revision, state.revision());
+    }
+
+    void forgetLeases() {
+        leases.clear();
     }
 
     CacheLeases leasesOf(CachePaths cache) {
@@ -87,7 +90,7 @@ final class CacheView {
     /** Returns null if the session's user has the right at the cache. */
     Result.@Nullable Refused refuse(long session, Right right, CachePaths cache) {
         return state.access().isOn()
-                ? AccessRules.refuse(state, session, right, cache.namespace(), cache.resolve(CachePaths.WRITERS))
+                ? AccessRules.refuse(state, session, right, cache.namespace(), cache.root())
                 : null;
     }
 

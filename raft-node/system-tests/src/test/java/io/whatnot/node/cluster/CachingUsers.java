@@ -59,7 +59,6 @@ final class CachingUsers {
         }
         other.lease(PATH).cached().tryAcquire().orElseThrow().close();
 
-        // Each write lengthens the notes of its stripe, and these clusters allow only short values.
         String row = "row " + database.get();
         for (int round = 0; round < 2; round++) {
             assertThat(reader.get(row)).isEqualTo(database.get());

@@ -11,7 +11,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,10 +41,15 @@ final class ElasticUpgradeTest {
 
     private final List<ServiceProcess> running = new ArrayList<>();
     private final StringBuilder values = new StringBuilder();
+    private final Set<ServiceProcess> older = new HashSet<>();
     private final Jars released = Release.latest().jars();
     private Launcher launcher;
     private Path classes;
-    private int written;
+
+    /** Row 0 is written again and again, and each of the others once. */
+    private int written = 1;
+
+    private String firstRow = "";
     private long count;
     private long token;
 
@@ -109,7 +117,7 @@ final class ElasticUpgradeTest {
         replaceOldest(Jars.TODAY);
 
         running.get(0).ask("level " + FeatureLevel.NEWEST);
-        running.add(launcher.launch(released, SESSION_TTL)); // a plain client, if it lacks that level
+        launch(released); // a plain client, if it lacks that level
         check();
     }
 
@@ -130,18 +138,47 @@ final class ElasticUpgradeTest {
         }
     }
 
-    private void start(Jars jars) throws IOException {
+    private ServiceProcess launch(Jars jars) throws IOException {
         ServiceProcess instance = launcher.launch(jars, SESSION_TTL);
         running.add(instance);
+        if (jars.equals(released)) {
+            older.add(instance);
+        }
+        return instance;
+    }
+
+    private void start(Jars jars) throws IOException {
+        ServiceProcess instance = launch(jars);
         SOON.untilAsserted(
                 () -> assertThat(String.join(" ", instance.ask("voters"))).contains(instance.endpoint));
     }
 
     private void replaceOldest(Jars jars) throws IOException {
         start(jars);
-        running.get(0).stop();
+        ServiceProcess oldest = running.get(0);
+        FutureTask<Boolean> leaving = new FutureTask<>(() -> {
+            oldest.stop();
+            return true;
+        });
+        new Thread(leaving).start();
+        do {
+            writeAndReadInTurns(running.subList(1, running.size()));
+        } while (!leaving.isDone());
+        assertThat(leaving).succeedsWithin(Duration.ZERO);
         running.remove(0);
         check();
+    }
+
+    private void writeAndReadInTurns(List<ServiceProcess> instances) throws IOException {
+        for (ServiceProcess writer : instances) {
+            firstRow = UUID.randomUUID() + ",";
+            assertThat(writer.ask("write 0 " + firstRow)).containsExactly("written");
+            for (ServiceProcess reader : instances) {
+                assertThat(reader.ask("read 1").get(1))
+                        .as("the row of %s after a write of %s", reader, writer)
+                        .isEqualTo(firstRow);
+            }
+        }
     }
 
     private void check() throws IOException {
@@ -157,6 +194,15 @@ final class ElasticUpgradeTest {
             }
             token = next;
         }
+        loadsAfterAWriteOfEach();
+        if (running.stream()
+                .noneMatch(older::contains)) { // beside the earlier release, a write drops more than its row
+            SOON.until(() -> loadsAfterAWriteOfEach().stream().allMatch(loads -> loads == running.size()));
+        }
+    }
+
+    /** Before the writes, each instance has all rows in its cache. */
+    private List<Integer> loadsAfterAWriteOfEach() throws IOException {
         for (ServiceProcess reader : running) {
             SOON.untilAsserted(() -> assertThat(loadsOfAll(reader)).isZero());
         }
@@ -164,18 +210,17 @@ final class ElasticUpgradeTest {
             writer.ask("write " + written + " " + written + ",");
             values.append(written++).append(',');
         }
-        // A reader that could not read a writer's note would drop the other rows of the stripe too.
+        List<Integer> loads = new ArrayList<>();
         for (ServiceProcess reader : running) {
-            assertThat(loadsOfAll(reader))
-                    .as("the rows that %s has dropped", reader)
-                    .isBetween(running.size(), running.size() + 1);
+            loads.add(loadsOfAll(reader));
         }
+        return loads;
     }
 
     /** Reads all rows, checks them, and returns how many were no hits. */
     private int loadsOfAll(ServiceProcess reader) throws IOException {
         List<String> read = reader.ask("read " + ROWS);
-        assertThat(read.get(1)).as("the rows in the cache of %s", reader).isEqualTo(values.toString());
+        assertThat(read.get(1)).as("the rows in the cache of %s", reader).isEqualTo(firstRow + values);
         return Integer.parseInt(read.get(0));
     }
 }
