@@ -172,7 +172,7 @@ final class Registration {
                                 return;
                             }
                             wasPut(put, written.revision());
-                            if (!done.equals(registering)) {
+                            if (done != registering) {
                                 return; // it has timed out
                             }
                             if (isConfirmed()) {
@@ -193,7 +193,7 @@ final class Registration {
     }
 
     private void notRegistered(CompletableFuture<Void> done, WhatnotException why) {
-        if (done.equals(registering)) {
+        if (done == registering) {
             registering = null;
             pauseAfter(why);
             WhatnotException told = client.hasLeft() ? why : explained(why);

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
