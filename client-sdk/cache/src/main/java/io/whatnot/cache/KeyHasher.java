@@ -47,7 +47,9 @@ final class KeyHasher {
     }
 
     CacheKeys items(Collection<?> keys) {
-        return keys.size() > CacheKeys.ITEMS_MAX
+        return Objects.requireNonNull(keys, "the keys are null; to drop all, call invalidateAll()")
+                                .size()
+                        > CacheKeys.ITEMS_MAX
                 ? CacheKeys.ALL
                 : CacheKeys.of(keys.stream().mapToLong(this::item).toArray());
     }

@@ -106,6 +106,14 @@ final class FailingWriterTest extends Processes {
     }
 
     @Test
+    void aWriterRegistersAgainIfSomebodyDeletesItsElementDuringAChange() throws Exception {
+        announced();
+        readerClient.namespace("shop").deleteTree("/products");
+        passUntil(() -> readerClient.namespace("shop").exists(WRITERS));
+        assertThat(writers()).hasSize(1);
+    }
+
+    @Test
     void whatACutOffWriterFailsToInvalidateIsInvalidatedWhenItIsBack() throws Exception {
         announced().close();
         cutOffUntilItKnows();

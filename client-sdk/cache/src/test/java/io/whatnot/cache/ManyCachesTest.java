@@ -69,6 +69,20 @@ final class ManyCachesTest extends Processes {
     }
 
     @Test
+    @Tag("slow")
+    void aBatchMayHaveMoreStripesThanASessionHasRoomFor() {
+        InvalidationBatch batch = new InvalidationBatch().key(writer, KEY);
+        List<Long> keys = LongStream.range(0, 14).boxed().toList();
+        IntStream.range(0, 1_100)
+                .forEach(number ->
+                        batch.keys(CoherentCache.in(shop, "/c" + number).build(), keys));
+        reader.get(KEY);
+        batch.invalidate();
+        until(() -> reader.lookup(NEIGHBOUR).canStore());
+        assertThat(reader.getIfPresent(KEY)).isNull();
+    }
+
+    @Test
     void aCacheThatLosesItsLeaseToAnotherMissesNoWriteAndKeepsItsOtherEntries() {
         NamespaceManager crowded = cluster.client("crowded", options -> options.cachedLeases(1, Duration.ofMinutes(1)));
         CoherentCache<Long, String> cache = builder(crowded).build(this::load);

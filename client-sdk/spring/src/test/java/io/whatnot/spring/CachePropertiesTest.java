@@ -119,6 +119,7 @@ final class CachePropertiesTest {
                 .run(context -> {
                     CacheManager caches = context.getBean(CacheManager.class);
                     assertGrouped(caches.getCache("pages"), new SimpleKey("ann", 1), new SimpleKey("bob", 1));
+                    assertGrouped(caches.getCache("pages"), "ann", "abe");
                     assertGrouped(caches.getCache("orders"), new Order("ann", 1), new Order("bob", 1));
                     assertThatThrownBy(() -> caches.getCache("orders").get(1))
                             .hasMessageContainingAll("whatnot.cache.caches.orders.group-by", "java.lang.Integer");
@@ -144,7 +145,8 @@ final class CachePropertiesTest {
             defaults.maximum-size=-1        | whatnot.cache.defaults.maximum-size is wrong: maximumSize
             caches.products.write-wait=0s   | whatnot.cache.caches.products.write-wait is wrong: writeWait
             defaults.reader-timeout=3       | whatnot.cache.defaults.reader-timeout is wrong: readerTimeout
-            caches.pages.group-by=#tenant   | has a variable, but sees only the key
+            caches.pages.group-by=#tenant   | has a variable, but must depend only on the key
+            caches.pages.group-by="[0]"     | is a constant
             caches.pages.group-by=[0        | is no expression of SpEL
             maximum-size=5                  | [whatnot.cache.maximum-size] were left unbound
             enabled=ture                    | whatnot.cache.enabled

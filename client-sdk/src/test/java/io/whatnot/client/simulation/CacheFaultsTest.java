@@ -203,10 +203,13 @@ final class CacheFaultsTest extends CacheCluster {
     @Test
     void theHistoryOfAnotherClusterProvesNothing() {
         Entry<String> entry = reader.load(KEY);
+        IntStream.range(0, 8).forEach(write -> await(reader.invalidate(OTHER)));
+        reader.process.stall(5_000 * MILLI);
         cluster.destroy();
         cluster = cluster.another(SimulatedCluster.NAME, cluster.endpoints());
         Instance early = new Instance("early");
-        await(early.invalidate(OTHER));
+        IntStream.range(0, 10).forEach(write -> await(early.invalidate(OTHER)));
+        pass(5_000);
 
         Entry<String> later = reader.load(NEIGHBOUR);
         assertThat(later.isCurrent()).isTrue();

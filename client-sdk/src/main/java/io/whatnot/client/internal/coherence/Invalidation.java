@@ -70,8 +70,8 @@ record Invalidation(Map<CacheState, CacheKeys> keys) {
                     : new WhatnotException(
                             ErrorCode.RESOURCE_EXHAUSTED,
                             Outcome.NOT_APPLIED,
-                            "keys of " + this + " must wait, because " + UNATTENDED_MAX
-                                    + " invalidations of this process are running, which is the limit");
+                            "keys of " + this + " are invalidated only later, because " + UNATTENDED_MAX
+                                    + " invalidations of this process are running, which is the limit; put many keys into one call");
             if (refusal != null) {
                 client.drop(keys, Map.of());
                 client.pending.add(this, refusal);

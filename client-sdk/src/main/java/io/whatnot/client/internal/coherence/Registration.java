@@ -19,6 +19,7 @@ import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +35,9 @@ final class Registration {
 
     private static final long CHECK_MILLIS = 250;
 
+    /** During a long change it puts the element again, because somebody may have deleted a tree around it. */
+    private static final long REFRESH_MILLIS = 3_000;
+
     /** Each refusal is logged, and rights seldom change. */
     private static final long DENIED_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
@@ -48,6 +52,7 @@ final class Registration {
         long session;
 
         long epoch;
+        long putNanos;
 
         Element(AbsolutePath path, long endedBefore) {
             this.path = path;
@@ -130,6 +135,7 @@ final class Registration {
         if (current != null && session != null && current.path.equals(put.path())) {
             current.session = session.id();
             current.epoch = at.epoch();
+            current.putNanos = context.nanoTime();
         } else {
             obsolete.add(put.path());
         }
@@ -148,9 +154,10 @@ final class Registration {
         if (client.hasLeft()) {
             return CompletableFuture.failedFuture(Errors.closed());
         }
-        if (isConfirmed()) {
-            return CompletableFuture.completedFuture(null);
-        }
+        return isConfirmed() ? CompletableFuture.completedFuture(null) : register();
+    }
+
+    private CompletableFuture<Void> register() {
         if (registering != null) {
             return registering;
         }
@@ -217,13 +224,17 @@ final class Registration {
     private void check() {
         checkLater();
         if (changes > 0) {
-            ensure();
-        } else if (obsolete.isEmpty()
-                && registering == null
-                && TimeUnit.NANOSECONDS.toMillis(context.nanoTime() - idleSinceNanos) >= IDLE_MILLIS) {
+            if (!isConfirmed() || millisSince(Objects.requireNonNull(current).putNanos) >= REFRESH_MILLIS) {
+                register();
+            }
+        } else if (obsolete.isEmpty() && registering == null && millisSince(idleSinceNanos) >= IDLE_MILLIS) {
             retire();
         }
         deleteObsolete();
+    }
+
+    private long millisSince(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(context.nanoTime() - nanos);
     }
 
     private void checkLater() {

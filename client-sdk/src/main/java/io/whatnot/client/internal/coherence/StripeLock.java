@@ -29,19 +29,34 @@ final class StripeLock {
     /** How often a write begins, if it loses its lease or its session each time before it is ready. */
     private static final int ATTEMPTS_MAX = 3;
 
+    /** A session has room for only so many targets, so caches beyond a number are locked as a whole, and in several steps. */
+    private static final int CACHES_BY_STRIPE_MAX = 64;
+
+    private static final int CACHES_MAX = 1_000;
+
     private StripeLock() {}
 
-    /** Locks all caches before it releases any, so that none can load an old value from another. */
     static CompletableFuture<Void> invalidate(Invalidation invalidation, String owner, Duration wait) {
         List<CacheState> inOrder = invalidation.keys().keySet().stream()
                 .sorted(Comparator.comparing(cache -> cache.paths.root()))
                 .toList();
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (int from = 0; from < inOrder.size(); from += CACHES_MAX) {
+            List<CacheState> some = inOrder.subList(from, Math.min(from + CACHES_MAX, inOrder.size()));
+            done = done.thenCompose(before -> invalidate(invalidation, some, owner, wait));
+        }
+        return done;
+    }
+
+    /** Locks all caches before it releases any, so that none can load an old value from another. */
+    private static CompletableFuture<Void> invalidate(
+            Invalidation invalidation, List<CacheState> inOrder, String owner, Duration wait) {
         return repeatedIfLost(() -> {
             Queue<LeaseContext> held = new ConcurrentLinkedQueue<>();
             CompletableFuture<?> steps = CompletableFuture.completedFuture(null);
             for (CacheState cache : inOrder) {
-                List<Target> targets = targets(
-                        cache, Objects.requireNonNull(invalidation.keys().get(cache)));
+                CacheKeys keys = Objects.requireNonNull(invalidation.keys().get(cache));
+                List<Target> targets = targets(cache, inOrder.size() > CACHES_BY_STRIPE_MAX ? CacheKeys.ALL : keys);
                 steps = steps.thenCompose(before -> acquire(cache, targets, owner, wait))
                         .thenAccept(held::add)
                         .thenCompose(granted -> deleteNotes(cache));

@@ -32,6 +32,9 @@ final class Subscription {
     /** Each refusal is logged, and rights seldom change. */
     private static final long DENIED_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
+    /** A few are normal beside a writer that locks the cache. */
+    private static final int QUIET_FAILURES = 8;
+
     private enum State {
         /** The next miss subscribes. */
         IDLE,
@@ -220,6 +223,12 @@ final class Subscription {
         if (state == State.CLOSED || client.hasLeft()) {
             close();
         } else if (why == null || Futures.hasCode(why, ErrorCode.LOCK_TIMEOUT)) {
+            if (failures == QUIET_FAILURES) {
+                log(
+                        why != null
+                                ? why.getMessage()
+                                : "the client can't keep a cached lease. That needs feature level 12, and room by cachedLeases of the client's builder");
+            }
             pause(State.PAUSED, PAUSES.millis(++failures, context.random()));
         } else if (Futures.hasCode(why, ErrorCode.PERMISSION_DENIED)) {
             health.report(
@@ -241,10 +250,14 @@ final class Subscription {
     private void warn(Throwable why) {
         if (!hasWarned) {
             hasWarned = true;
-            context.lock()
-                    .later(() -> context.logger(Subscription.class)
-                            .warn("{} stays correct, but calls its loader for each read: {}", cache, why.getMessage()));
+            log(why.getMessage());
         }
+    }
+
+    private void log(@Nullable String why) {
+        context.lock()
+                .later(() -> context.logger(Subscription.class)
+                        .warn("{} stays correct, but calls its loader for each read: {}", cache, why));
     }
 
     private void pause(State next, long millis) {

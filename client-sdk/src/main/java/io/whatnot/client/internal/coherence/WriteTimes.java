@@ -2,7 +2,6 @@ package io.whatnot.client.internal.coherence;
 
 import io.whatnot.core.model.CacheKeys;
 import java.util.BitSet;
-import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
@@ -24,16 +23,17 @@ final class WriteTimes {
 
         final long generation;
 
-        /** A time after all caches had these writes; empty until they have. */
-        private volatile OptionalLong nanos = OptionalLong.empty();
+        /** A time after all caches had these writes. */
+        private long nanos;
+
+        private volatile boolean hasNanos;
 
         Moment(long generation) {
             this.generation = generation;
         }
 
         boolean isBefore(long otherNanos) {
-            OptionalLong own = nanos;
-            return generation < 0 || (own.isPresent() && own.getAsLong() - otherNanos < 0);
+            return generation < 0 || (hasNanos && nanos - otherNanos < 0);
         }
 
         Moment orLater(Moment other) {
@@ -197,6 +197,7 @@ final class WriteTimes {
 
     /** The generation of the latest record has begun. */
     void published() {
-        latest.nanos = OptionalLong.of(clockNanos.getAsLong());
+        latest.nanos = clockNanos.getAsLong();
+        latest.hasNanos = true;
     }
 }
