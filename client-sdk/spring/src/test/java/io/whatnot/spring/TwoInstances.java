@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 
-/** Two instances of an application. The first has changed the cache before, so it is registered as a writer. */
+/** Two instances of an application. The first is busy with another change, so it stays registered as a writer. */
 @Timeout(120)
 abstract class TwoInstances {
     static final String KEY = "42";
@@ -18,7 +18,10 @@ abstract class TwoInstances {
     final CachingInstance b = new CachingInstance(cluster, "b");
 
     TwoInstances() {
-        a.catalog.evict("another key");
+        ((CoherentCache<?, ?>) a.products().getNativeCache())
+                .announceChange()
+                .known()
+                .join();
     }
 
     @AfterEach

@@ -269,9 +269,11 @@ final class SeatTest {
                 var put = app.putAsync("/b", Value.of("fenced"), Put.with());
                 assertThatThrownBy(() -> app.get("/a", Consistency.LINEARIZABLE))
                         .hasMessageContaining("UNAVAILABLE");
-                assertThatThrownBy(put::get).hasMessageContaining("UNAVAILABLE");
-                leader.whyFenced = "";
+                // If an attempt is on its way when the time is over, the client can't know that it is refused too.
+                assertThatThrownBy(put::get)
+                        .hasMessageFindingMatch("UNAVAILABLE|TIMEOUT.*the record is away.*may have taken effect");
             }
+            leader.whyFenced = ""; // after the close, because such an attempt is repeated
         }
         assertThat(leader.connect().namespace("app").get("/b", Consistency.LINEARIZABLE))
                 .isEmpty();
