@@ -6,6 +6,7 @@ import io.whatnot.client.internal.Simulated;
 import io.whatnot.core.model.AdminCommand;
 import io.whatnot.core.model.Caching;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Target;
@@ -13,6 +14,7 @@ import io.whatnot.core.model.Value;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReadWriteLock;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -123,6 +125,36 @@ final class CachedLeaseOwnersTest extends CachingClients {
                 .isInstanceOfSatisfying(
                         WhatnotException.class, why -> assertThat(why.code()).isEqualTo(ErrorCode.RESOURCE_EXHAUSTED));
         assertThat(cluster.state().locks().waiting()).isEmpty();
+    }
+
+    @Test
+    void aRateLimitHidesNoDeadlockThroughASharedUse() {
+        granted(cached(ns, "/a", "ann").shared());
+        granted(cached(ns, "/a", "bob").shared());
+        granted(others.lease("/b").owner("carl"));
+        others.lease("/a").owner("carl").acquireAsync();
+        limitOnce(request -> request.copyOf() != 0);
+        CompletableFuture<LeaseContext> ann = cached(ns, "/b", "ann").acquireAsync();
+        cluster.clock.passMillis(1_500);
+        assertThat(failureOf(ann)).isInstanceOf(DeadlockException.class);
+    }
+
+    @Test
+    void anOwnerWithAUseWaitsForARateLimitLikeAnyOther() {
+        granted(cached(ns, "/a", "ann"));
+        limitOnce(request -> true);
+        CompletableFuture<LeaseContext> ann = cached(ns, "/b", "ann").acquireAsync();
+        assertThat(ann).isNotDone();
+        cluster.clock.passMillis(1_500);
+        assertThat(ann).isCompleted();
+    }
+
+    private void limitOnce(Predicate<LeaseCommand.Acquire> which) {
+        node.next(
+                call -> FakeCall.aCommand().test(call)
+                        && call.request().command() instanceof LeaseCommand.Acquire request
+                        && which.test(request),
+                call -> call.refuse(ErrorCode.RATE_LIMITED, 500));
     }
 
     @Test

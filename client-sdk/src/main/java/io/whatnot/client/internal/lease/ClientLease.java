@@ -290,7 +290,7 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
     void copyFor(String label, LeaseTicket.Receiver receiver) {
         LeaseCommand.Acquire copy =
                 new LeaseCommand.Acquire(namespace(), targets(), 0, 0, acquire.label(), false, sequence());
-        new LeaseTicket(keeper, copy, label, receiver).askIn(session);
+        new LeaseTicket(keeper, copy, context.requestMillis(), label, receiver).askIn(session);
     }
 
     /** Describes a use for a request that waits inside the client. The client does not know the cluster time of its beginning. */

@@ -172,8 +172,8 @@ final class LeaseAsk implements LeaseTicket.Receiver {
                 asked.label(),
                 asked.cached() && cached.isWorthCaching(LeaseLine.Key.of(asked)),
                 0);
+        LeaseTicket next = new LeaseTicket(keeper, request, waitMillisLeft(), owner.label, this);
         isLate = true;
-        LeaseTicket next = new LeaseTicket(keeper, request, owner.label, this);
         ticket = next;
         next.ask();
     }

@@ -63,6 +63,8 @@ final class LeaseTicket implements CommandCall.Tracker {
     private final Receiver receiver;
     /** When the requested wait ends. */
     private final long waitNanos;
+    /** Until when it waits for a rate limit. A request that does not queue may serve a caller who does wait. */
+    private final long limitedNanos;
 
     private final RestartableTimer timer;
 
@@ -70,13 +72,14 @@ final class LeaseTicket implements CommandCall.Tracker {
     /** The latest call with the request, answered or not. */
     private @Nullable CommandCall call;
 
-    LeaseTicket(LeaseKeeper keeper, LeaseCommand.Acquire acquire, String owner, Receiver receiver) {
+    LeaseTicket(LeaseKeeper keeper, LeaseCommand.Acquire acquire, long limitedMillis, String owner, Receiver receiver) {
         this.context = keeper.context();
         this.keeper = keeper;
         this.acquire = acquire;
         this.owner = owner;
         this.receiver = receiver;
         this.waitNanos = context.nanoTime() + TimeUnit.MILLISECONDS.toNanos(acquire.waitMillis());
+        this.limitedNanos = context.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitedMillis);
         this.timer = context.timer(this::timeIsUp);
     }
 
@@ -105,7 +108,7 @@ final class LeaseTicket implements CommandCall.Tracker {
     private Deadlines deadlines(long unservedNanos) {
         // A request that does not wait for other clients still waits for the cluster.
         return new Deadlines(
-                lastNanos(), unservedNanos, waitNanos, acquire.waitMillis() == 0 ? Deadlines.NEVER : overdueNanos());
+                lastNanos(), unservedNanos, limitedNanos, acquire.waitMillis() == 0 ? Deadlines.NEVER : overdueNanos());
     }
 
     /** When the client gives up in any case. */
