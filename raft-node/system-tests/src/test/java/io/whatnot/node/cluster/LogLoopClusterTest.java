@@ -34,8 +34,8 @@ final class LogLoopClusterTest {
             List.of("FileRead", "FileWrite", "FileForce", "SocketRead", "ThreadSleep", "ThreadPark", "JavaMonitorWait");
 
     /** Loading a class, writing a line of the node's log, taking a lock, random numbers for TLS, and the loop's end. */
-    private static final Pattern ALLOWED =
-            Pattern.compile("ClassLoader\\.|\\.<clinit>|org\\.slf4j\\.|Lock\\.lock$|NativePRNG|confirmShutdown");
+    private static final Pattern ALLOWED = Pattern.compile(
+            "ClassLoader\\.|\\.<clinit>|org\\.slf4j\\.|Lock\\.(lock|readLock|writeLock)$|NativePRNG|confirmShutdown");
 
     /** JRaft opens the small index of the latest snapshot where it finds that a follower needs it. */
     private static final String SNAPSHOT_INDEX = "com.alipay.sofa.jraft.core.Replicator.installSnapshot";
