@@ -126,6 +126,22 @@ final class LeaseTest {
     }
 
     @Test
+    void aRateLimitDoesNotEndARequestWhoseRetryIsUnderWay() {
+        CompletableFuture<FakeCall> retry = new CompletableFuture<>();
+        a.next(FakeCall.of(LeaseCommand.Acquire.class), call -> call.refuse(ErrorCode.RATE_LIMITED, 1));
+        CompletableFuture<LeaseContext> impatient =
+                ns.lease("/x").waitTimeout(Duration.ZERO).acquireAsync();
+        a.next(FakeCall.of(LeaseCommand.Acquire.class), retry::complete);
+
+        cluster.clock.passMillis(200);
+        assertThat(retry).isCompleted();
+        retry.join().refuse(ErrorCode.RATE_LIMITED, 5_000);
+        cluster.clock.passMillis(200);
+
+        assertThat(UnknownOutcomeTest.failure(impatient).code()).isEqualTo(ErrorCode.RATE_LIMITED);
+    }
+
+    @Test
     void aRequestThatIsLimitedByRateWaitsNoLongerThanItWants() {
         a.next(FakeCall.of(LeaseCommand.Acquire.class), call -> call.refuse(ErrorCode.RATE_LIMITED, 5_000));
         CompletableFuture<LeaseContext> impatient =

@@ -330,7 +330,9 @@ public final class RequestSender {
         long now = context.nanoTime();
         boolean isServed = connections.isServed();
         for (PendingCall call : calls()) {
-            if (!call.givenUp && call.deadlines.havePassed(now, isServed, call.lastRefusal)) {
+            // A rate limit ends a call only between its attempts, when the outcome is known.
+            boolean isRetrying = call.state == State.UNDER_WAY && call.wasRefusedWith(ErrorCode.RATE_LIMITED);
+            if (!call.givenUp && call.deadlines.havePassed(now, isServed, isRetrying ? null : call.lastRefusal)) {
                 giveUp(call, timeOut(call));
             }
         }
