@@ -86,7 +86,9 @@ final class ClusterIdClusterTest {
 
         cluster.close();
         cluster.start(3);
-        UnsafeRecoveryTool.run("test", cluster.raft(3), List.of("n1", "n2", "n3"), NodeTransport.PLAIN_TEXT);
+        // The new member may not have learnt the others' names yet.
+        List<String> dead = List.of(cluster.raft(0), cluster.raft(1), cluster.raft(2));
+        UnsafeRecoveryTool.run("test", cluster.raft(3), dead, NodeTransport.PLAIN_TEXT);
         assertThat(awaitOneId()).isEqualTo(id);
     }
 

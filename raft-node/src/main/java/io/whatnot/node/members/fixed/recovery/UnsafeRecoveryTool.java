@@ -44,7 +44,7 @@ public final class UnsafeRecoveryTool {
      * Makes the remaining voters form a new quorum without the dead ones.
      *
      * @param through the Raft endpoint of one of the remaining voters
-     * @param without the names of the dead voters
+     * @param without the names or Raft endpoints of the dead voters. A new member may not have learnt all names
      * @param transport how connections between nodes are secured
      * @return the names of the remaining voters
      * @throws IOException if this is impossible or not needed; the message says what to do
@@ -108,13 +108,14 @@ public final class UnsafeRecoveryTool {
             }
         }
         for (String dead : without) {
-            if (!names.containsValue(dead)) {
-                throw new IOException("\"" + dead + "\" is not a voter; the voters are " + names.values());
+            if (!names.containsValue(dead) && !names.containsKey(dead)) {
+                throw new IOException("\"" + dead + "\" is not a voter; the voters are " + names.values()
+                        + ". Name each as in this list, or by its endpoint for nodes");
             }
         }
         Map<String, ForceResponse> left = new LinkedHashMap<>();
         for (Map.Entry<String, String> voter : names.entrySet()) {
-            boolean dead = without.contains(voter.getValue());
+            boolean dead = without.contains(voter.getValue()) || without.contains(voter.getKey());
             try {
                 ForceResponse answer = send(client, voter.getKey(), ForceRequest.getDefaultInstance());
                 if (dead) {
