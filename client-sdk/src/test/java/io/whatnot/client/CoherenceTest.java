@@ -110,8 +110,8 @@ final class CoherenceTest extends CachingClients {
     void belowLevel12NothingIsCoveredAndReadsSoonStopAsking() throws InterruptedException {
         FakeCluster old = new FakeCluster("a:1").at(11);
         old.node("a:1").sendsEmptyStates();
-        Coherence cache =
-                Coherence.of(old.client().namespace("shop"), "/p", 1, Duration.ofSeconds(3), old.clock::nanoTime);
+        NamespaceManager own = old.client();
+        Coherence cache = Coherence.of(own.namespace("shop"), "/p", 1, Duration.ofSeconds(3), old.clock::nanoTime);
         for (int read = 0; read < 1_000; read++) {
             assertThat(cache.subscribe()).isCompleted();
             assertThat(cache.beginLoad(KEY, null)).isNull();
@@ -119,10 +119,12 @@ final class CoherenceTest extends CachingClients {
         }
 
         assertThat(old.node("a:1").calls(FakeCall.aCommand())).hasSizeLessThan(20);
+        assertThat(own.health().toString()).contains("stores nothing", "feature level 12");
         assertThat(new WriteSet().add(cache, CacheKeys.of(KEY.asKey())).invalidate("writer", Duration.ofMinutes(1)))
                 .isCompleted();
         old.client().admin().raiseLevel(FeatureLevel.NEWEST);
-        old.clock.passMillis(11_000);
+        old.clock.passMillis(16_000); // the refusal counts for 10 s, and a pause lasts up to 5 s
+        assertThat(own.health().isHealthy()).isTrue();
         cache.subscribe();
         assertThat(cache.beginLoad(KEY, null)).isNotNull();
     }

@@ -210,7 +210,7 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
 
     @Override
     public void invalidate(K key) {
-        CacheKeys item = CacheKeys.of(hasher.item(key));
+        CacheKeys item = hasher.list(hasher.item(key));
         entries.invalidate(key); // only frees its memory early
         writer().invalidate(addTo(new WriteSet(), item));
     }

@@ -248,7 +248,7 @@ public interface CoherentCache<K, V extends @Nullable Object> {
     }
 
     /**
-     * The options of a cache. Only {@link #keyText} and {@link #groupBy} must be the same in all processes.
+     * The options of a cache. Only {@link #keyText} must be the same in all processes.
      *
      * @param <K> the most general type of keys
      */
@@ -306,12 +306,14 @@ public interface CoherentCache<K, V extends @Nullable Object> {
 
         /**
          * Puts each key into the group that the function names, such as its tenant, or into none for null. {@link #invalidateGroup}
-         * then drops a whole group. A name needs a {@linkplain KeyText#of text}. Call it again to put keys into further groups. A process
-         * that has no such function drops all its entries for any group.
+         * then drops a whole group. A group needs a {@linkplain KeyText#of text}. Call it again to put keys into further groups.
+         *
+         * @param name stands for the function, so another function needs another name. A process whose names differ from the
+         *     writer's, as in a rolling update, drops all its entries for any group
          */
         @SuppressWarnings("unchecked") // the built cache takes only such keys
-        public <T extends K> Builder<T> groupBy(Function<T, ? extends @Nullable Object> group) {
-            settings.groupBy((Function<Object, ? extends @Nullable Object>) group);
+        public <T extends K> Builder<T> groupBy(String name, Function<T, ? extends @Nullable Object> group) {
+            settings.groupBy(name, (Function<Object, ? extends @Nullable Object>) group);
             return (Builder<T>) this;
         }
 

@@ -98,7 +98,8 @@ public final class InvalidationBatch {
     private WriteSet writes() {
         WriteSet writes = new WriteSet();
         items.forEach((cache, ofCache) -> cache.addTo(
-                writes, CacheKeys.of(ofCache.stream().mapToLong(Long::longValue).toArray())));
+                writes,
+                cache.hasher.list(ofCache.stream().mapToLong(Long::longValue).toArray())));
         return writes;
     }
 }

@@ -13,10 +13,14 @@ import org.jspecify.annotations.Nullable;
 final class KeyHasher {
     private final Function<Object, String> keyText;
     private final List<Function<Object, ? extends @Nullable Object>> groupings;
+    /** Functions can't be compared, so processes compare their names. */
+    private final long grouping;
 
     KeyHasher(Settings settings) {
         this.keyText = settings.keyText;
-        this.groupings = List.copyOf(settings.groupings);
+        this.groupings = List.copyOf(settings.groupings.values());
+        this.grouping =
+                KeyHash.of(KeyText.of(List.copyOf(settings.groupings.keySet()))).asGrouping();
     }
 
     KeyHash hash(Object key) {
@@ -30,10 +34,11 @@ final class KeyHasher {
         if (groupings.isEmpty()) {
             return null;
         }
-        long[] groups = new long[groupings.size()];
-        int count = 0;
-        for (Function<Object, ? extends @Nullable Object> grouping : groupings) {
-            Object group = grouping.apply(key);
+        long[] groups = new long[1 + groupings.size()];
+        groups[0] = grouping;
+        int count = 1;
+        for (Function<Object, ? extends @Nullable Object> function : groupings) {
+            Object group = function.apply(key);
             if (group != null) {
                 groups[count++] = group(group);
             }
@@ -51,7 +56,13 @@ final class KeyHasher {
                                 .size()
                         > CacheKeys.ITEMS_MAX
                 ? CacheKeys.ALL
-                : CacheKeys.of(keys.stream().mapToLong(this::item).toArray());
+                : list(keys.stream().mapToLong(this::item).toArray());
+    }
+
+    /** A list with a group also tells by which rules that was named. */
+    CacheKeys list(long... items) {
+        CacheKeys keys = CacheKeys.of(items);
+        return keys.has(CacheKeys.Kind.GROUP) ? keys.and(CacheKeys.of(grouping)) : keys;
     }
 
     private static long group(Object name) {

@@ -3,9 +3,9 @@ package io.whatnot.cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.whatnot.client.Namespace;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,7 @@ final class Settings {
     Duration readWait = Duration.ofMillis(50);
     Duration writeWait = Duration.ofMinutes(1);
     Duration readerTimeout = Duration.ofMillis(2_500);
-    final List<Function<Object, ? extends @Nullable Object>> groupings = new ArrayList<>();
+    final SortedMap<String, Function<Object, ? extends @Nullable Object>> groupings = new TreeMap<>();
     Function<Object, String> keyText = KeyText::of;
 
     private @Nullable Duration expireAfterWrite;
@@ -67,8 +67,12 @@ final class Settings {
         readerTimeout = time;
     }
 
-    void groupBy(Function<Object, ? extends @Nullable Object> group) {
-        groupings.add(Objects.requireNonNull(group, "the function of groupBy is null"));
+    void groupBy(String name, Function<Object, ? extends @Nullable Object> group) {
+        if (groupings.containsKey(Objects.requireNonNull(name, "the name of groupBy is null"))) {
+            throw new IllegalArgumentException(
+                    "groupBy has got the name \"" + name + "\" twice; give each function a name of its own");
+        }
+        groupings.put(name, Objects.requireNonNull(group, "the function of groupBy is null"));
     }
 
     void keyText(Function<Object, String> text) {

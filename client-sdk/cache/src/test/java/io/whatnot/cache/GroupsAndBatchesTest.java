@@ -26,8 +26,8 @@ final class GroupsAndBatchesTest extends Processes {
 
     private static CoherentCache<Order, String> orders(NamespaceManager client) {
         return at(client, "/orders")
-                .groupBy(Order::tenant)
-                .groupBy((Order order) -> order.number == 1 ? "first" : null)
+                .groupBy("tenant", Order::tenant)
+                .groupBy("first", (Order order) -> order.number == 1 ? "first" : null)
                 .build(Order::toString);
     }
 
@@ -57,6 +57,34 @@ final class GroupsAndBatchesTest extends Processes {
         ORDERS.forEach(cache::get);
         orders(writerClient).invalidateGroup("ann");
         assertThat(storedIn(cache)).isEmpty();
+    }
+
+    @Test
+    void aProcessWithOtherGroupingsDropsEverythingForAGroupButNotForAKey() {
+        CoherentCache<Order, String> older =
+                at(readerClient, "/orders").groupBy("tenant", Order::tenant).build(Order::toString);
+        CoherentCache<Order, String> newer = orders(readerClient);
+        ORDERS.forEach(older::get);
+        ORDERS.forEach(newer::get);
+
+        orders(writerClient).invalidate(ORDERS.get(0));
+        assertThat(storedIn(older)).hasSize(3);
+
+        orders(writerClient).invalidateGroup("first");
+        older.invalidateGroup("nobody"); // must not hide the write before it
+        assertThat(storedIn(older)).isEmpty();
+        assertThat(storedIn(newer)).isEmpty();
+
+        ORDERS.forEach(older::get);
+        older.invalidateGroup("ann");
+        assertThat(storedIn(older)).isEqualTo(ORDERS.subList(2, 4));
+    }
+
+    @Test
+    void twoGroupingsNeedTwoNames() {
+        assertThatThrownBy(() ->
+                        at(readerClient, "/orders").groupBy("a", Order::tenant).groupBy("a", Order::number))
+                .hasMessageContaining("\"a\" twice");
     }
 
     @Test

@@ -104,4 +104,14 @@ final class ManyCachesTest extends Processes {
                 () -> assertThat(inThread(() -> reader.getIfPresent(999L)).get())
                         .isEqualTo("old"));
     }
+
+    @Test
+    void aClientThatKeepsNoLeasesSaysWhyItsCacheStoresNothing() {
+        NamespaceManager client = cluster.client("bare", options -> options.cachedLeases(0, Duration.ofMinutes(1)));
+        CoherentCache<Long, String> cache = builder(client).build(this::load);
+        cache.get(KEY);
+
+        assertThat(client.health().toString()).contains("/products", "stores nothing", "cachedLeases");
+        assertThat(cache.getIfPresent(KEY)).isNull();
+    }
 }

@@ -27,7 +27,7 @@ final class WrittenKeysTest extends Processes {
                     .toString();
             assertThat(shop.get(own).orElseThrow().value().bytes())
                     .asHexString()
-                    .isEqualToIgnoringCase("0173475cb40a" + "02ea1762b930");
+                    .isEqualToIgnoringCase("0173475cb40a" + "02ea1762b930" + "034f53cda18c");
         }
         assertThat(KeyHash.of("größe €")).isEqualTo(new KeyHash(0xea, 0x1762b930));
     }

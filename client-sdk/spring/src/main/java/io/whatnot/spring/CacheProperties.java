@@ -61,7 +61,7 @@ record CacheProperties(
             set(
                     prefix + ".group-by",
                     groupBy,
-                    text -> builder.groupBy(new GroupExpression(prefix + ".group-by", text)));
+                    text -> builder.groupBy(prefix + "=" + text, new GroupExpression(prefix + ".group-by", text)));
         }
 
         private static <T> void set(String property, @Nullable T value, Consumer<T> option) {

@@ -160,14 +160,14 @@ final class FailingEvictionsTest extends TwoInstances {
     }
 
     @Test
-    void aMethodThatFailsWithoutItsKeyClearsTheCacheUnlessItsTransactionIsRolledBack() {
+    void aMethodThatFailsWithoutItsKeyClearsTheCacheAlsoAfterARollback() {
         assertThat(survives("other", () -> a.catalog.create(this::failing))).isFalse();
         assertThat(survives("other", () -> a.catalog.create(this::commitAndFail)))
                 .isFalse();
         assertThat(survives("other", () -> a.catalog.create(() -> commit(this::failing))))
-                .isTrue();
+                .isFalse();
         assertThat(survives("other", () -> commit(() -> a.catalog.create(this::failing))))
-                .isTrue();
+                .isFalse();
 
         assertThatThrownBy(a.catalog.createLater(CompletableFuture.failedFuture(new ArithmeticException()))::join)
                 .hasCauseInstanceOf(ArithmeticException.class);

@@ -128,7 +128,7 @@ public final class ClientManager implements NamespaceManager {
         this.keeper = leases.sessions();
         this.requests = new Requests(keeper, leases.uses(), view);
         this.watches = new WatchStream(context, wire, view, listeners, requests::newestSeen);
-        this.caches = new CacheClient(keeper, requests, view);
+        this.caches = new CacheClient(leases, requests, view);
         this.onNamespace = onNamespace;
         this.ownNamespaces = ownNamespaces;
         this.release = release;

@@ -30,7 +30,9 @@ public final class CacheKeys {
         ALL(0),
         KEY(1),
         GROUP(2),
-        STRIPE(3);
+        /** The rules by which the writer has named the groups of the list. */
+        GROUPING(3),
+        STRIPE(4);
 
         private final long code;
 
@@ -118,8 +120,13 @@ public final class CacheKeys {
         return items[index];
     }
 
-    public boolean hasWholeStripe() {
-        return items.length > 0 && kindOf(items[items.length - 1]) == Kind.STRIPE;
+    public boolean has(Kind kind) {
+        for (long item : items) {
+            if (kindOf(item) == kind) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The stripes in which it may have keys. A group may have some in each. */
@@ -128,7 +135,7 @@ public final class CacheKeys {
         for (long item : items) {
             switch (kindOf(item)) {
                 case KEY, STRIPE -> stripes.set(stripeOf(item));
-                case ALL, GROUP -> stripes.set(0, STRIPES);
+                case ALL, GROUP, GROUPING -> stripes.set(0, STRIPES);
             }
         }
         return stripes;

@@ -21,9 +21,6 @@ public final class CacheTransaction implements CacheScope {
     private final Consumer<CompletableFuture<Runnable>> await;
     private final Evictions evictions = new Evictions();
 
-    /** The caches to clear for methods that have failed before their keys were known. Mostly the transaction is rolled back then. */
-    public final Evictions ifCommitted = new Evictions();
-
     private final Map<TransactionalCache<?>, Map<Object, Loaded<?>>> loads = new HashMap<>();
     private volatile boolean isChecked;
     private boolean hasEnded;
@@ -54,9 +51,7 @@ public final class CacheTransaction implements CacheScope {
 
     @Override
     public boolean evicts(TransactionalCache<?> cache, Object key) {
-        return evictions.has(cache, key)
-                || ifCommitted.has(cache, key)
-                || (suspended != null && suspended.evicts(cache, key));
+        return evictions.has(cache, key) || (suspended != null && suspended.evicts(cache, key));
     }
 
     @Override
@@ -102,7 +97,6 @@ public final class CacheTransaction implements CacheScope {
     /** Before the commit. Throws what the application's handler throws if the evictions would fail. */
     public void check() {
         isChecked = true;
-        ifCommitted.moveTo(evictions);
         await.accept(evictions.check());
     }
 
@@ -118,7 +112,6 @@ public final class CacheTransaction implements CacheScope {
             }
             loads.clear();
         }
-        ifCommitted.drop();
         await.accept(evictions.send("the transaction has " + (hasCommitted ? "committed" : "ended")));
     }
 

@@ -1,7 +1,6 @@
 package io.whatnot.spring.cache;
 
 import io.whatnot.cache.internal.CacheScope;
-import io.whatnot.cache.internal.CacheTransaction;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Method;
 import java.util.Collection;
@@ -43,8 +42,20 @@ record AnnotatedCall(
 
     /** Evicts although the method has failed, in which case Spring does not. The method may have committed a change by itself. */
     void evictAfterFailure() {
-        if (!replayEvictions(call) && (call.mayHaveCommitted() || call.scope() instanceof CacheTransaction)) {
+        if (!replayEvictions(call)) {
             call.clearAtEnd();
+            clearWithTransaction();
+        }
+    }
+
+    private void clearWithTransaction() {
+        CacheScope scope = call.scope();
+        if (scope != null && scope.hasTransaction()) {
+            call.caches()
+                    .forEach(cache -> scope.evictAtEnd(
+                            cache.core(),
+                            null,
+                            FailureReport.ofEviction(call.handler(), null).about(cache)));
         }
     }
 
@@ -61,11 +72,7 @@ record AnnotatedCall(
         CacheCall replay = new CacheCall(call.handler(), null, false);
         try {
             if (!replayEvictions(replay)) {
-                call.caches()
-                        .forEach(cache -> scope.evictAtEnd(
-                                cache.core(),
-                                null,
-                                FailureReport.ofEviction(call.handler(), null).about(cache)));
+                clearWithTransaction();
             }
         } finally {
             replay.discard();

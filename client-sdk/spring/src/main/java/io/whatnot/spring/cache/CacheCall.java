@@ -43,7 +43,6 @@ final class CacheCall {
     private boolean isOver;
     private volatile boolean hasRun;
     private volatile boolean hasCommitted;
-    private volatile boolean hasRolledBack;
     private volatile boolean isReplayed;
     private volatile @Nullable Lookup<?> hit;
     private volatile boolean isInReactiveTransaction;
@@ -103,16 +102,6 @@ final class CacheCall {
 
     boolean hasCommitted() {
         return hasCommitted;
-    }
-
-    /** A transaction inside the method was rolled back. */
-    void rolledBack() {
-        hasRolledBack = true;
-    }
-
-    /** A method without a transaction of Spring commits unseen. */
-    boolean mayHaveCommitted() {
-        return hasCommitted || !hasRolledBack;
     }
 
     /** That of the current thread. Null also if the call changes no coherent cache. */

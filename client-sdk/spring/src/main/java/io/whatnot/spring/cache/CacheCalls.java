@@ -1,7 +1,5 @@
 package io.whatnot.spring.cache;
 
-import io.whatnot.cache.internal.CacheTransaction;
-import io.whatnot.cache.internal.Evictions;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
@@ -42,11 +40,11 @@ public final class CacheCalls implements MethodInterceptor {
             return ReactiveCalls.around(annotated, result);
         }
         if (isFuture && result instanceof CompletableFuture<?> future) {
-            return future.handle((value, failure) -> failure == null ? end(call, null) : endAfterFailure(annotated))
+            return future.handle((value, failure) -> failure == null ? end(call) : endAfterFailure(annotated))
                     .thenCompose(ended -> ended.thenAccept(Runnable::run))
                     .thenCompose(ended -> future);
         }
-        Adapter.await(end(call, null));
+        Adapter.await(end(call));
         return result;
     }
 
@@ -81,26 +79,21 @@ public final class CacheCalls implements MethodInterceptor {
     /** The method may have committed a change, or the transaction around it may yet commit one. */
     private static CompletableFuture<Runnable> endAfterException(AnnotatedCall annotated) {
         CacheCall call = annotated.call();
-        if (!call.hasRun()) {
-            return end(call, null);
+        if (call.hasRun()) {
+            annotated.evictAfterFailure();
         }
-        annotated.evictAfterFailure();
-        // A transaction has taken the known keys. What is left clears whole caches, which a rollback should not do.
-        if (call.scope() instanceof CacheTransaction transaction && transaction.isOpen() && !call.hasCommitted()) {
-            return end(call, transaction.ifCommitted);
-        }
-        return end(call, null);
+        return end(call);
     }
 
     /** Nobody can tell what a future has committed on other threads. Its caller gets only its own failure. */
     private static CompletableFuture<Runnable> endAfterFailure(AnnotatedCall annotated) {
         annotated.evictAfterFailure();
-        return end(annotated.call(), null).thenApply(untold -> () -> {});
+        return end(annotated.call()).thenApply(untold -> () -> {});
     }
 
-    private static CompletableFuture<Runnable> end(CacheCall call, @Nullable Evictions transaction) {
+    private static CompletableFuture<Runnable> end(CacheCall call) {
         call.close();
-        return call.end(transaction);
+        return call.end(null);
     }
 
     private Collection<CacheOperation> operationsOf(MethodInvocation invocation) {

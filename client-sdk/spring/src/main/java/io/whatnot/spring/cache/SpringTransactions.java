@@ -194,9 +194,7 @@ public final class SpringTransactions {
         /** Spring logs the exceptions of this method. */
         @Override
         public void afterCompletion(int status) {
-            if (status == STATUS_ROLLED_BACK) {
-                CacheCall.running().forEach(CacheCall::rolledBack);
-            } else if (commitsChanges) {
+            if (status != STATUS_ROLLED_BACK && commitsChanges) {
                 CacheCall.running().forEach(CacheCall::committed);
             }
             transaction.end(false);

@@ -4,6 +4,7 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.RestartableTimer;
 import io.whatnot.client.internal.connection.ClusterView;
+import io.whatnot.client.internal.lease.LeaseKeeper;
 import io.whatnot.client.internal.session.Requests;
 import io.whatnot.client.internal.session.SessionKeeper;
 import io.whatnot.core.model.CacheKeys;
@@ -30,6 +31,7 @@ public final class CacheClient {
     }
 
     final ClientContext context;
+    final LeaseKeeper leases;
     final SessionKeeper sessions;
     final Requests requests;
     final ChangePoller poller;
@@ -44,9 +46,10 @@ public final class CacheClient {
     private boolean hasToldOfOlderRelease;
     private boolean hasLeft;
 
-    public CacheClient(SessionKeeper sessions, Requests requests, ClusterView view) {
+    public CacheClient(LeaseKeeper leases, Requests requests, ClusterView view) {
+        this.leases = leases;
+        this.sessions = leases.sessions();
         this.context = sessions.context();
-        this.sessions = sessions;
         this.requests = requests;
         this.poller = new ChangePoller(this);
         this.pending = new PendingInvalidations(this);

@@ -61,7 +61,7 @@ public final class Coherence {
     /**
      * Returns the entry for a load that begins after this call; null if the value must not be stored.
      *
-     * @param groups the key's {@linkplain KeyHash#asGroup groups}; null if it may be in any
+     * @param groups the key's {@linkplain KeyHash#asGroup groups}, and their {@linkplain KeyHash#asGrouping grouping}; null if it may be in any
      */
     public <V extends @Nullable Object> @Nullable Entry<V> beginLoad(KeyHash key, long @Nullable [] groups) {
         if (!cache.subscription.mayServe()) {

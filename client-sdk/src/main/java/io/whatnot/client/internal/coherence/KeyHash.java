@@ -41,6 +41,11 @@ public record KeyHash(int stripe, int bits) {
         return as(CacheKeys.Kind.GROUP);
     }
 
+    /** The same if it is the hash of the names of a cache's groupings. */
+    public long asGrouping() {
+        return as(CacheKeys.Kind.GROUPING);
+    }
+
     private long as(CacheKeys.Kind kind) {
         return stripe == STRIPES ? CacheKeys.ALL.get(0) : CacheKeys.item(kind, stripe, bits);
     }

@@ -223,34 +223,38 @@ final class Subscription {
         if (state == State.CLOSED || client.hasLeft()) {
             close();
         } else if (why == null || Futures.hasCode(why, ErrorCode.LOCK_TIMEOUT)) {
-            if (failures == QUIET_FAILURES) {
+            String lasting = client.leases.whyNoLeaseIsKept();
+            if (lasting != null) {
+                health.report("stores nothing, because " + lasting);
+                warn(lasting);
+            } else if (failures == QUIET_FAILURES) {
                 log(
                         why != null
                                 ? why.getMessage()
-                                : "the client can't keep a cached lease. That needs feature level 12, and room by cachedLeases of the client's builder");
+                                : "others keep recalling its lease, or cachedLeases of the client's builder leaves no room for it");
             }
             pause(State.PAUSED, PAUSES.millis(++failures, context.random()));
         } else if (Futures.hasCode(why, ErrorCode.PERMISSION_DENIED)) {
             health.report(
                     "stores nothing, because it would not hear of changes. Give its user the right to watch and to lock at that path. The refusal: "
                             + why.getMessage());
-            warn(why);
+            warn(why.getMessage());
             pause(State.PAUSED, DENIED_MILLIS);
         } else if (Futures.hasCode(
                 why, ErrorCode.UNAVAILABLE, ErrorCode.TIMEOUT, ErrorCode.RECOVERING, ErrorCode.SESSION_EXPIRED)) {
-            warn(why);
+            warn(why.getMessage());
             pause(State.RECONNECTING, PAUSES_IN_OUTAGE.millis(++failures, context.random()));
         } else {
             health.report("stores nothing: " + why.getMessage());
-            warn(why);
+            warn(why.getMessage());
             pause(State.PAUSED, PAUSES.millis(++failures, context.random()));
         }
     }
 
-    private void warn(Throwable why) {
+    private void warn(@Nullable String why) {
         if (!hasWarned) {
             hasWarned = true;
-            log(why.getMessage());
+            log(why);
         }
     }
 

@@ -2,6 +2,7 @@ package io.whatnot.client.internal.coherence;
 
 import io.whatnot.core.model.CacheKeys;
 import java.util.BitSet;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
@@ -46,7 +47,17 @@ final class WriteTimes {
      *
      * @param ofOthers no other hash of the slot was written after this
      */
-    private record Slot(long item, Moment written, Moment ofOthers) {}
+    private record Slot(long item, Moment written, Moment ofOthers) {
+        static final Slot EMPTY = new Slot(0, Moment.NEVER, Moment.NEVER);
+
+        Slot then(long next, Moment now) {
+            return new Slot(next, now, next == item ? ofOthers : written);
+        }
+
+        Moment lastOtherThan(long own) {
+            return own == item ? ofOthers : written;
+        }
+    }
 
     /** Exists from the first write of one of its keys. */
     private static final class Stripe {
@@ -74,6 +85,7 @@ final class WriteTimes {
     private int slotsPerStripe = SLOTS_MIN;
     private volatile Moment cleared = new Moment(0);
     private volatile Moment anyGroup = Moment.NEVER;
+    private volatile Slot groupings = Slot.EMPTY;
     private volatile Moment latest = cleared;
     private volatile long latestGeneration;
 
@@ -111,6 +123,9 @@ final class WriteTimes {
     private Moment lastWrite(long item) {
         if (CacheKeys.kindOf(item) == CacheKeys.Kind.ALL) {
             return latest;
+        }
+        if (CacheKeys.kindOf(item) == CacheKeys.Kind.GROUPING) { // a group by other rules may have any key
+            return groupings.lastOtherThan(item);
         }
         Stripe stripe = stripes.get(CacheKeys.stripeOf(item));
         if (stripe == null) {
@@ -168,15 +183,16 @@ final class WriteTimes {
                 anyGroup = now;
                 put(stripe(number), item, now);
             }
+            case GROUPING -> groupings = groupings.then(item, now);
             case KEY -> put(stripe(number), item, now);
         }
     }
 
     private static void put(Stripe stripe, long item, Moment now) {
         int index = stripe.indexOf(item);
-        Slot before = stripe.slots.get(index);
-        Moment ofOthers = before == null ? Moment.NEVER : before.item == item ? before.ofOthers : before.written;
-        stripe.slots.set(index, new Slot(item, now, ofOthers));
+        stripe.slots.set(
+                index,
+                Objects.requireNonNullElse(stripe.slots.get(index), Slot.EMPTY).then(item, now));
     }
 
     private Stripe stripe(int number) {

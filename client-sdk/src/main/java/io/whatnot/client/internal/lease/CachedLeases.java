@@ -62,9 +62,20 @@ final class CachedLeases {
 
     /** Whether to ask the cluster for a cached lease on these targets, or for an ordinary one. */
     boolean isWorthCaching(LeaseLine.Key key) {
-        return !isFull()
-                && !contention.isPaused(key)
-                && (!wasUnsupported || context.nanoTime() - unsupportedNanos > UNSUPPORTED_NANOS);
+        return !isFull() && !contention.isPaused(key) && !isUnsupported();
+    }
+
+    private boolean isUnsupported() {
+        return wasUnsupported && context.nanoTime() - unsupportedNanos <= UNSUPPORTED_NANOS;
+    }
+
+    /** See {@link LeaseKeeper#whyNoLeaseIsKept}. */
+    @Nullable
+    String whyNoneIsKept() {
+        if (context.options().idleLimits().targetsMax() == 0) {
+            return "cachedLeases of the client's builder is 0. Allow one lease for each cache";
+        }
+        return isUnsupported() ? "the cluster is below feature level 12. Upgrade its nodes, and raise the level" : null;
     }
 
     void unsupported(Refused refused) {

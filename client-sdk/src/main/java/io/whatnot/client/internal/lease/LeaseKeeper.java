@@ -22,6 +22,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** The leases of the client's current session, and its requests for leases. Guarded by the client lock. */
@@ -60,6 +61,11 @@ public final class LeaseKeeper {
     /** Returns what commands must know of cached leases. */
     public Uses uses() {
         return uses;
+    }
+
+    /** What keeps the client from keeping any cached lease until somebody acts, with the remedy; otherwise null. */
+    public @Nullable String whyNoLeaseIsKept() {
+        return cached.whyNoneIsKept();
     }
 
     CachedLeases cached() {

@@ -443,6 +443,16 @@ final class AccessClusterTest {
             assertThat(eve.health().isHealthy()).isFalse();
             await().untilAsserted(() ->
                     assertThat(eve.health().toString()).contains("/unwatched", "stores nothing", "right to watch"));
+
+            ada.createNamespace("unlocked");
+            ada.access().add("caching", Permission.allow("unlocked", "/", Right.READ, Right.WATCH));
+            CoherentCache<String, String> cache = CoherentCache.in(eve.namespace("unlocked"), "/p")
+                    .readWait(Duration.ofMinutes(1))
+                    .build(key -> key);
+            cache.get("key");
+            assertThat(eve.health().toString()).contains("and 1 more");
+            assertThat(cache.getIfPresent("key")).isNull();
+            assertThatThrownBy(() -> cache.invalidate("key")).hasMessageContaining("PERMISSION_DENIED");
         }
     }
 
