@@ -31,7 +31,8 @@ start_postgresql() {
   command -v initdb >/dev/null || die "initdb is not on the PATH. Install the package postgresql of Debian or conda-forge."
   database_folder postgresql
   postgres_tool initdb --username=shop --auth=trust --no-sync --no-locale >/dev/null
-  postgres_tool pg_ctl start -l log -o "-h 127.0.0.1 -p $port -k '' -N 200 -F" >/dev/null ||
+  local standby='-c synchronous_standby_names=absent -c synchronous_commit=local' # a test can choose to wait for it
+  postgres_tool pg_ctl start -l log -o "-h 127.0.0.1 -p $port -k '' -N 200 -F $standby" >/dev/null ||
     die "PostgreSQL has not started: $(tail -5 "$work/postgresql/log")"
   createdb -h 127.0.0.1 -p $port -U shop shop
   # shellcheck disable=SC2034 # for the caller

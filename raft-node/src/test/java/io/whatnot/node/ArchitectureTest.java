@@ -31,6 +31,7 @@ import io.whatnot.node.members.elastic.seat.Host;
 import io.whatnot.node.members.elastic.seat.InstanceCalls;
 import io.whatnot.node.members.elastic.seat.MemberId;
 import io.whatnot.node.members.elastic.seat.Membership;
+import io.whatnot.node.members.elastic.seat.PeerPorts;
 import io.whatnot.node.members.elastic.seat.Room;
 import io.whatnot.node.members.elastic.seat.Seat;
 import io.whatnot.node.members.elastic.seat.TemporaryFolder;
@@ -86,6 +87,7 @@ class ArchitectureTest {
         Room.class,
         JRaftMessages.class,
         InstanceCalls.class,
+        PeerPorts.class,
         MemberId.class,
         Generation.class,
         Membership.class,

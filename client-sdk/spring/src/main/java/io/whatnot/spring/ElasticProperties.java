@@ -17,7 +17,7 @@ import org.springframework.core.SpringProperties;
  * How the instances of the application form an elastic cluster. Its name is {@code whatnot.cluster}.
  *
  * @param peers How the instances find each other.
- * @param address Where the other instances reach this one, as host:port. It also listens at the next port. Default: what the peers find.
+ * @param address Where the other instances reach this one, as host:port. It also listens at the next port, or at a second one after a slash. Default: what the peers find.
  * @param secret The text that "whatnot secret" prints. It secures all connections, also those to whatnot.endpoints.
  * @param insecure Set it to true to let other machines connect without a secret.
  * @param settings Further settings of the node, by their names in a node's configuration file.

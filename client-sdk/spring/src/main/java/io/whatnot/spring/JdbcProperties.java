@@ -38,18 +38,20 @@ public record JdbcProperties(
      * Returns the peers that all properties name together; empty if they name none.
      *
      * @param others those of {@link ElasticProperties.PeersProperties}
+     * @param own that of {@link PeersUrlProperties}
      */
-    Optional<Peers> complete(Optional<Peers> others, ListableBeanFactory beans) {
+    Optional<Peers> complete(Optional<Peers> others, @Nullable DataSource own, ListableBeanFactory beans) {
         if (jdbc && others.isPresent()) {
             throw new WrongPropertyException(
                     "whatnot.peers.jdbc is set, and so is whatnot.peers.kubernetes or whatnot.peers.dns",
                     "Remove one of them.");
         }
         if (jdbc) {
-            return Optional.of(inDatabase(beans));
+            return Optional.of(inDatabase(own, beans));
         }
         ElasticProperties.PeersProperties.requireWith("table", table, "jdbc", null);
         ElasticProperties.PeersProperties.requireWith("host", host, "jdbc", null);
+        ElasticProperties.PeersProperties.requireWith("url", own, "jdbc", null);
         if (fenceAfter != null && others.orElse(null) instanceof Peers.Kubernetes pods) {
             return Optional.of(checked("peers.fence-after", () -> pods.fenceAfter(fenceAfter)));
         }
@@ -58,12 +60,13 @@ public record JdbcProperties(
         return others;
     }
 
-    private Peers inDatabase(ListableBeanFactory beans) {
-        DataSource database = beans.getBeanProvider(DataSource.class).getIfUnique();
+    private Peers inDatabase(@Nullable DataSource own, ListableBeanFactory beans) {
+        DataSource database =
+                own != null ? own : beans.getBeanProvider(DataSource.class).getIfUnique();
         if (database == null) {
             throw new WrongPropertyException(
                     "whatnot.peers.jdbc is true, but the application has no DataSource, or has several",
-                    "Set spring.datasource.url, or mark one DataSource as @Primary, or define a bean that returns"
+                    "Set spring.datasource.url or whatnot.peers.url, or mark one DataSource as @Primary, or define a bean that returns"
                             + " Peers.jdbc(dataSource).");
         }
         beans.getBeanProvider(Migrated.class).getIfAvailable();

@@ -35,6 +35,7 @@ import org.springframework.integration.support.locks.LockRegistry;
     WhatnotProperties.class,
     ElasticProperties.class,
     JdbcProperties.class,
+    PeersUrlProperties.class,
     CachedLeasesProperties.class
 })
 public class WhatnotAutoConfiguration {
@@ -48,6 +49,7 @@ public class WhatnotAutoConfiguration {
             WhatnotProperties properties,
             ElasticProperties elastic,
             JdbcProperties jdbc,
+            PeersUrlProperties url,
             ListableBeanFactory beans,
             CachedLeasesProperties cachedLeases,
             ObjectProvider<Peers> peersBean,
@@ -66,7 +68,7 @@ public class WhatnotAutoConfiguration {
         Optional<Peers> peers = properties.isLocal()
                 ? Optional.empty()
                 : Optional.ofNullable(peersBean.getIfAvailable())
-                        .or(() -> jdbc.complete(elastic.peers().create(), beans));
+                        .or(() -> jdbc.complete(elastic.peers().create(), url.dataSource(environment), beans));
         if (peers.isPresent() && ElasticProperties.isTrainingRun()) {
             return builder.local();
         }

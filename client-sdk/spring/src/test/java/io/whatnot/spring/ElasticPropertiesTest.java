@@ -49,6 +49,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** An application whose instances are the cluster. */
 @Timeout(120)
@@ -70,6 +71,11 @@ final class ElasticPropertiesTest {
             peers.dns=localhost:7400 address=127.0.0.1:1 secret=open | the secret
             peers.dns=localhost:7400 address=127.0.0.1:1 settings.leaveMillis=soon | setting leaveMillis is "soon"
             peers.jdbc=true                                          | the application has no DataSource
+            peers.jdbc=true peers.url=postgres://database/shop       | no JDBC driver accepts whatnot.peers.url
+            peers.jdbc=true peers.username=shop                      | works only with whatnot.peers.url
+            peers.url=jdbc:h2:mem:                                   | works only with whatnot.peers.jdbc
+            peers.dns=localhost:7400 address=127.0.0.1:1/1           | a second, different port
+            peers.dns=localhost:7400 address=127.0.0.1:1/9           | only Peers.jdbc
             peers.jdbc=true peers.dns=localhost:7400                 | whatnot.peers.jdbc is set, and so is
             peers.dns=localhost:7400 peers.fence-after=30s           | works only with whatnot.peers.jdbc or
             peers.kubernetes=app=shop peers.fence-after=1s           | whatnot.peers.fence-after can't be used
@@ -109,6 +115,24 @@ final class ElasticPropertiesTest {
                 });
 
         assertThat(hadManager).containsExactly(false);
+    }
+
+    @Test
+    void thePeersMayHaveAUrlOfTheirOwnWithTheApplicationsLogin() {
+        String url = "jdbc:h2:mem:own;DB_CLOSE_DELAY=-1";
+        application
+                .withPropertyValues(
+                        "whatnot.peers.jdbc=true",
+                        "whatnot.peers.host=127.0.0.1",
+                        "whatnot.peers.url=" + url,
+                        "spring.datasource.username=ann",
+                        "spring.datasource.password=sesame")
+                .run(context -> {
+                    context.getBean(NamespaceManager.class).namespace("shop").put("/x", Value.of("1"));
+                    assertThat(new JdbcTemplate(new DriverManagerDataSource(url, "ann", "sesame"))
+                                    .queryForList("select name from whatnot_peers", String.class))
+                            .contains("record");
+                });
     }
 
     /** Like Boot's configuration of Flyway, it comes after Whatnot's. */

@@ -258,7 +258,11 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
             tls = plan.clientTls();
         }
         OwnNode node = new OwnNode(
-                loggers.apply(OwnNode.class), plan, daemonFactory("whatnot-node-")::newThread, new SecureRandom());
+                loggers.apply(OwnNode.class),
+                plan,
+                daemonFactory("whatnot-node-")::newThread,
+                new SecureRandom(),
+                System::nanoTime);
         DeclaredState declared = new DeclaredState(
                 loggers.apply(DeclaredState.class),
                 clusterOptions.declared(),

@@ -11,7 +11,19 @@ public final class FenceTime {
 
     private static final Duration MAX = Duration.ofMinutes(10);
 
+    private static final long DIRECTORY_RENEWAL_MILLIS_MAX = 4_000;
+
     private FenceTime() {}
+
+    /** How often a leader renews the record. In a {@link Directory}, the first instance waits for that, so it is bounded. */
+    public static long renewalMillis(long fenceMillis, boolean isDirectory) {
+        return isDirectory ? Math.min(fenceMillis / 5, DIRECTORY_RENEWAL_MILLIS_MAX) : fenceMillis / 5;
+    }
+
+    /** How long a directory must stay without a record before an instance takes itself for the first. */
+    public static long firstStartMillis(long fenceMillis) {
+        return Math.max(3_000, 2 * renewalMillis(fenceMillis, true));
+    }
 
     /**
      * Returns the time.

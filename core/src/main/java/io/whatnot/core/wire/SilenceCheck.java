@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
  * <p>The keep-alive of gRPC waits at least 10 s, which is a session's whole ttl. A shorter time-out alone would cut the
  * connections and snapshot transfers of a node that is only slow or paused.
  *
- * <p>While a node is silent, each connection has one spare, which is renewed after 1, 2 and then every 4 s.
+ * <p>While a node is silent, each connection has one spare, which is renewed after 1, 2 and then every 4 s. A node that has
+ * lately answered a probe late gets twice that time before the first spare, because handshakes would slow it further.
  */
 final class SilenceCheck {
     private static final Logger LOG = LoggerFactory.getLogger(SilenceCheck.class);
@@ -50,6 +51,9 @@ final class SilenceCheck {
     /** The time after the probe while the connection is not established. A first TLS handshake is slow. */
     static final long HANDSHAKE_MILLIS = 2_000;
 
+    /** For so long after a late answer, a node counts as slow. */
+    private static final long SLOW_MILLIS = 10_000;
+
     private static final long NO_SILENCE = Long.MIN_VALUE;
 
     private final ManagedChannel channel;
@@ -60,6 +64,9 @@ final class SilenceCheck {
     private final AtomicLong silence = new AtomicLong(NO_SILENCE);
     /** All messages share one timer: nearly all are answered at once, and a timer each would wake a thread each. */
     private final AtomicBoolean timerIsSet = new AtomicBoolean();
+
+    private volatile long lateMillis;
+    private volatile long lateAtNanos;
 
     /** @param replaceBy gets the spare if the connection is dead */
     SilenceCheck(
@@ -130,9 +137,19 @@ final class SilenceCheck {
     }
 
     private void probe(long suspected) {
+        long sentNanos = scheduler.nanoTime();
         // A failure ends the silence too: gRPC has then failed the calls, and the next call connects again.
-        Probe.send(channel, CallOptions.DEFAULT, outcome -> silence.compareAndSet(suspected, NO_SILENCE));
+        Probe.send(channel, CallOptions.DEFAULT, outcome -> {
+            if (outcome == Probe.Outcome.ANSWERED && millisSince(sentNanos) >= ANSWER_MILLIS) {
+                lateMillis = millisSince(sentNanos);
+                lateAtNanos = scheduler.nanoTime();
+            }
+            silence.compareAndSet(suspected, NO_SILENCE);
+        });
         long millis = channel.getState(false) == ConnectivityState.READY ? ANSWER_MILLIS : HANDSHAKE_MILLIS;
+        if (millisSince(lateAtNanos) < SLOW_MILLIS) {
+            millis = Math.max(millis, Math.min(2 * lateMillis, NodeChannel.ATTEMPT_MILLIS_MAX));
+        }
         scheduler.schedule(millis, () -> trySpare(suspected, NodeChannel.ATTEMPT_MILLIS_MIN));
     }
 

@@ -113,6 +113,19 @@ class NodeChannelTest {
     }
 
     @Test
+    void aNodeThatIsAlwaysSlowGetsOnlyOneSpare() {
+        NodeChannel channel = checked();
+        for (int i = 0; i < 20; i++) {
+            send(channel);
+            time.pass(1_500);
+            opened.get(0).answerProbes();
+            opened.get(0).answerStream();
+        }
+
+        assertThat(opened).hasSize(2);
+    }
+
+    @Test
     void aPausedNodeKeepsItsCallsAndGetsFewConnections() {
         send(checked());
         time.pass(18_000);

@@ -50,6 +50,7 @@ public final class InstanceSettings {
     public static NodeConfig read(Map<String, String> settings, Path folder) throws ConfigException {
         Map<String, String> ofNode = new LinkedHashMap<>(settings);
         String given = Objects.requireNonNullElse(ofNode.remove(ENDPOINT), "").strip();
+        String peerPort = ofNode.remove("peerPort");
         List<String> problems = new ArrayList<>();
         String wrong = problemOf(given);
         if (wrong != null) {
@@ -85,7 +86,8 @@ public final class InstanceSettings {
         ofNode.put(Setting.NODE.key(), NAME);
         ofNode.put(
                 Setting.NODES.key(),
-                NAME + "=" + endpoint + "/" + Endpoints.host(endpoint) + ":" + (Endpoints.port(endpoint) + 1));
+                NAME + "=" + endpoint + "/" + Endpoints.host(endpoint) + ":"
+                        + Objects.requireNonNullElse(peerPort, Integer.toString(Endpoints.port(endpoint) + 1)));
         ofNode.put(Setting.DATA.key(), folder.toString());
         ofNode.put(Setting.LOG.key(), "memory");
         return ConfigReader.readElastic(ofNode);

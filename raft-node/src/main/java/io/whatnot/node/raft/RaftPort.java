@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A node's port for the other nodes, and what it needs to call theirs. It can outlive a {@link Replica}. */
@@ -32,6 +33,7 @@ public final class RaftPort implements AutoCloseable {
     private final RaftRpcServer server;
     private @Nullable FirstReleaseGuard guard;
     private LongSupplier clusterId = () -> 0;
+    private UnaryOperator<String> redirection = UnaryOperator.identity();
 
     /**
      * Creates a port that does not listen yet.
@@ -50,6 +52,11 @@ public final class RaftPort implements AutoCloseable {
         this.clusterId = clusterId;
         this.guard = guard;
         server.refuseOtherClusters(clusterId);
+    }
+
+    /** Tells where to connect for the endpoint of another node. Call before any other method. */
+    public void redirect(UnaryOperator<String> endpoints) {
+        this.redirection = endpoints;
     }
 
     /**
@@ -100,7 +107,8 @@ public final class RaftPort implements AutoCloseable {
     RaftNodeOptions options(String name, @Nullable VoteInterceptor votes, boolean logOnDisk) {
         RaftNodeOptions options = new RaftNodeOptions(cluster, name, votes, logOnDisk)
                 .with(transport.toNodes())
-                .withClusterId(clusterId);
+                .withClusterId(clusterId)
+                .withRedirection(redirection);
         return guard == null ? options : options.with(guard);
     }
 

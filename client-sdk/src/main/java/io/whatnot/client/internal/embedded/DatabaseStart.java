@@ -1,5 +1,6 @@
 package io.whatnot.client.internal.embedded;
 
+import io.whatnot.client.internal.peers.JdbcContext;
 import io.whatnot.client.internal.peers.JdbcDirectory;
 import io.whatnot.client.internal.peers.JdbcPeers;
 import io.whatnot.core.embedded.ElasticNode;
@@ -10,8 +11,6 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Executor;
-import java.util.random.RandomGenerator;
 
 /**
  * An instance whose peers are in a database, and its directory. It starts without waiting for the database, so it begins
@@ -21,8 +20,7 @@ record DatabaseStart(ElasticNode node, JdbcDirectory directory) {
     /** Instances that start together on one machine may choose the same ports. */
     private static final int ATTEMPTS = 10;
 
-    static DatabaseStart of(
-            NodeStarter starter, NodeOptions.Plan plan, JdbcPeers peers, Executor threads, RandomGenerator random)
+    static DatabaseStart of(NodeStarter starter, NodeOptions.Plan plan, JdbcPeers peers, JdbcContext context)
             throws IOException {
         Map<String, String> settings = new LinkedHashMap<>(plan.settings());
         String cluster = Objects.requireNonNull(settings.get("cluster"));
@@ -34,7 +32,11 @@ record DatabaseStart(ElasticNode node, JdbcDirectory directory) {
         }
         for (int attempt = 1; ; attempt++) {
             JdbcDirectory directory = peers.open(
-                    cluster, Objects.requireNonNull(settings.get(ElasticSettings.ENDPOINT)), secret, threads, random);
+                    cluster,
+                    Objects.requireNonNull(settings.get(ElasticSettings.ENDPOINT)),
+                    Integer.parseInt(settings.getOrDefault(ElasticSettings.PEER_PORT, "0")),
+                    secret,
+                    context);
             try {
                 return new DatabaseStart(starter.startElastic(settings, directory, plan.audit()), directory);
             } catch (IOException e) {

@@ -1,11 +1,11 @@
 package io.whatnot.client.internal.embedded;
 
 import io.whatnot.client.Peers;
-import io.whatnot.client.Raft;
+import io.whatnot.client.internal.peers.JdbcPeers;
 import io.whatnot.client.internal.peers.UnknownAddressException;
-import io.whatnot.core.wire.Endpoints;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -13,6 +13,7 @@ import java.util.Map;
 /** Adds what an elastic node takes from the environment and the platform. A setting in the code comes first. */
 final class ElasticSettings {
     static final String ENDPOINT = "endpoint";
+    static final String PEER_PORT = "peerPort";
     static final String SECRET = "tls.secret";
 
     private static final String INSECURE = "insecure";
@@ -39,8 +40,27 @@ final class ElasticSettings {
             }
             settings.put(INSECURE, insecure.toLowerCase(Locale.ROOT));
         }
-        settings.put(ENDPOINT, endpoint(given, peers, environment));
+        InstanceAddress address = address(given, peers, environment);
+        settings.put(ENDPOINT, address.endpoint());
+        if (given.containsKey(PEER_PORT)) {
+            throw new IllegalArgumentException(
+                    "the setting " + PEER_PORT + " is unknown; write the address as host:port/port");
+        }
+        if (address.peerPort() != 0) {
+            if (!(peers instanceof JdbcPeers)) {
+                throw new IllegalArgumentException(
+                        "the address " + address.endpoint() + "/" + address.peerPort()
+                                + " has two separate ports, but only Peers.jdbc can tell the other instances the second. Use a port and the next one");
+            }
+            settings.put(PEER_PORT, Integer.toString(address.peerPort()));
+        }
         return settings;
+    }
+
+    /** The folder in which the node makes its own. */
+    static Path temporaryFolder(Map<String, String> settings) {
+        String data = settings.getOrDefault("data", "").strip();
+        return Path.of(data.isEmpty() ? System.getProperty("java.io.tmpdir") : data);
     }
 
     /** Whether the user leaves TLS open, in settings that have their defaults. */
@@ -56,7 +76,7 @@ final class ElasticSettings {
                 && variable(environment, "WHATNOT_ADDRESS").isEmpty();
     }
 
-    private static String endpoint(Map<String, String> given, Peers peers, Map<String, String> environment) {
+    private static InstanceAddress address(Map<String, String> given, Peers peers, Map<String, String> environment) {
         String inCode = given.get(ENDPOINT);
         if (inCode != null) {
             return checked(inCode, "the address of this instance");
@@ -76,18 +96,19 @@ final class ElasticSettings {
         }
     }
 
-    private static String checked(String endpoint, String origin) {
+    private static InstanceAddress checked(String endpoint, String origin) {
+        InstanceAddress address;
         try {
-            Raft.forNodes(endpoint);
+            address = InstanceAddress.parse(endpoint);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(origin + " is wrong: " + e.getMessage(), e);
         }
-        String checked = Endpoints.checked(endpoint);
+        String checked = address.endpoint();
         if (checked.startsWith("0.0.0.0:") || checked.startsWith("[::]:")) {
             throw new IllegalArgumentException(origin + " is wrong: other instances can't connect to \"" + endpoint
                     + "\"; write the address at which they reach this instance");
         }
-        return checked;
+        return address;
     }
 
     /** The value without a byte order mark, blanks and quotes around it, which files of variables leave; or empty. */

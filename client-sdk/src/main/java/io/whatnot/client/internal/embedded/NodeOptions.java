@@ -50,7 +50,7 @@ public final class NodeOptions {
     }
 
     public void address(String endpoint) {
-        Raft.forNodes(Objects.requireNonNull(endpoint, "endpoint must not be null")); // validates both ports
+        InstanceAddress.parse(Objects.requireNonNull(endpoint, "endpoint must not be null")); // validates both ports
         set(ElasticSettings.ENDPOINT, endpoint);
     }
 

@@ -1,6 +1,7 @@
 package io.whatnot.client.internal.embedded;
 
 import io.whatnot.client.Peers;
+import io.whatnot.client.internal.peers.JdbcContext;
 import io.whatnot.client.internal.peers.JdbcDirectory;
 import io.whatnot.client.internal.peers.JdbcPeers;
 import io.whatnot.client.internal.wire.InProcessWire;
@@ -20,6 +21,7 @@ import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,19 +51,32 @@ public final class OwnNode implements AutoCloseable {
      * @throws IllegalStateException if the class path has no {@link NodeStarter}
      * @throws UncheckedIOException if its folder or its addresses can't be used
      */
-    public OwnNode(Logger log, NodeOptions.Plan plan, Function<Runnable, Thread> threads, RandomGenerator random) {
+    public OwnNode(
+            Logger log,
+            NodeOptions.Plan plan,
+            Function<Runnable, Thread> threads,
+            RandomGenerator random,
+            LongSupplier nanoTime) {
         Peers peers = plan.peers();
         NodeStarter starter = starter(peers != null);
         this.foundingMillis = peers == null
                 ? 0
                 : peers.trustedAfter()
                         .map(time -> time.toMillis() + TtlBounds.USUAL_MILLIS)
-                        .orElse(0L);
+                        .orElse(peers instanceof JdbcPeers jdbc ? jdbc.firstStartMillis() : 0L);
         CompletableFuture<Void> failed = new CompletableFuture<>();
         try {
             if (peers instanceof JdbcPeers jdbc) {
                 DatabaseStart started = DatabaseStart.of(
-                        starter, plan, jdbc, task -> threads.apply(task).start(), random);
+                        starter,
+                        plan,
+                        jdbc,
+                        new JdbcContext(
+                                task -> threads.apply(task).start(),
+                                random,
+                                nanoTime,
+                                log,
+                                ElasticSettings.temporaryFolder(plan.settings())));
                 this.node = started.node();
                 this.directory = started.directory();
             } else {

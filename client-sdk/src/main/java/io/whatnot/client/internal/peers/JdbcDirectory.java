@@ -7,32 +7,54 @@ import io.whatnot.core.wire.Endpoints;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
- * A table as the platform of one instance. The cluster has the rows {@code record} and {@code secret}, and an empty row for
- * each instance, whose name is its endpoint.
+ * A table as the platform of one instance. The cluster has the rows {@code record} and {@code secret}, and a row for
+ * each instance, whose name is its endpoint. Its content has the nonce, the port for peers, and the word {@code outsider} if it is one, with blanks between them. Release {@code 565fbcc1}
+ * leaves it empty.
  */
 public final class JdbcDirectory implements Directory, AutoCloseable {
-    private static final String RECORD = "record";
+    private static final Pattern INSTANCE = Pattern.compile("-?[0-9]+ ([0-9]{1,5})( .*)?");
+    private static final String OUTSIDER = " outsider";
     private static final String SECRET = "secret";
 
     private final JdbcPeers peers;
     private final PeerTable table;
     private final String endpoint;
     private final @Nullable CurrentSecret secret;
+    private final int peerPort;
+    private final Logger log;
+    private final JdbcRecord record;
+    private final ProcessLock lock;
 
     /** The text of the table's secret; empty until it has been read. */
     private volatile String adopted = "";
 
-    JdbcDirectory(JdbcPeers peers, PeerTable table, String endpoint, @Nullable CurrentSecret secret) {
+    private volatile boolean needsNewSecret;
+    private volatile boolean hasEntered;
+
+    JdbcDirectory(
+            JdbcPeers peers,
+            PeerTable table,
+            String endpoint,
+            int peerPort,
+            @Nullable CurrentSecret secret,
+            JdbcContext context) {
         this.peers = peers;
         this.table = table;
         this.endpoint = endpoint;
         this.secret = secret;
+        this.peerPort = peerPort;
+        this.log = context.log();
+        this.record = new JdbcRecord(table, log);
+        this.lock = new ProcessLock(context.folder());
     }
 
     @Override
@@ -60,18 +82,48 @@ public final class JdbcDirectory implements Directory, AutoCloseable {
      * secret comes first, because the other instances call this one once it is listed.
      */
     @Override
-    public List<String> endpoints() throws IOException {
-        List<PeerTable.Row> rows = table.readAll(Instances.COUNT_MAX + 2);
-        if (secret != null) {
-            adopt(secret, rows.stream().filter(row -> row.name().equals(SECRET)).findAny());
+    public Listing enter(long nonce, boolean isOutsider) throws IOException {
+        if (needsNewSecret) {
+            table.overwrite(SECRET, ClusterSecret.create(table.cluster()).text());
+            needsNewSecret = false;
         }
-        if (!table.touch(endpoint) && !table.insert(endpoint, "") && !table.touch(endpoint)) {
+        Map<String, PeerTable.Row> rows = new LinkedHashMap<>();
+        table.readAll(Instances.COUNT_MAX + 2).forEach(row -> rows.put(row.name(), row));
+        if (secret != null) {
+            adopt(secret, Optional.ofNullable(rows.get(SECRET)));
+        }
+        String content = nonce + " " + peerPort + (isOutsider ? OUTSIDER : "");
+        boolean wasMissing = !table.overwrite(endpoint, content);
+        if (wasMissing && !table.insert(endpoint, content) && !table.overwrite(endpoint, content)) {
             throw table.wrongKey();
         }
-        return Stream.concat(rows.stream().map(PeerTable.Row::name), Stream.of(endpoint))
-                .filter(Endpoints::isOne)
-                .distinct()
-                .toList();
+        hasEntered = true;
+
+        Map<String, Entry> entries = new LinkedHashMap<>();
+        rows.values().stream()
+                .filter(row -> Endpoints.isOne(row.name()))
+                .forEach(row -> entries.put(Endpoints.checked(row.name()), entryOf(row)));
+        entries.put(endpoint, new Entry(0, peerPort, isOutsider));
+        PeerTable.Row recorded = rows.get(JdbcRecord.NAME);
+        return new Listing(entries, recorded == null ? 0 : recorded.version(), wasMissing);
+    }
+
+    private static Entry entryOf(PeerTable.Row row) {
+        Matcher content = INSTANCE.matcher(row.content());
+        return new Entry(
+                row.version(),
+                content.matches() ? Integer.parseInt(content.group(1)) : 0,
+                row.content().contains(OUTSIDER));
+    }
+
+    @Override
+    public boolean hasNonce(String other, long nonce) throws IOException {
+        return table.beginsWith(other, nonce + " ");
+    }
+
+    @Override
+    public void discardSecret() {
+        needsNewSecret = secret != null;
     }
 
     /** If the row was deleted, a running instance puts it back. */
@@ -108,28 +160,37 @@ public final class JdbcDirectory implements Directory, AutoCloseable {
 
     @Override
     public Optional<RecordStore> recordOf(String cluster) {
-        return Optional.of(new RecordStore() {
-            @Override
-            public Optional<Version> read() throws IOException {
-                return table.read(RECORD).map(row -> new Version(row.content(), Long.toString(row.version())));
-            }
+        return Optional.of(record);
+    }
 
-            @Override
-            public boolean create(String text) throws IOException {
-                table.requireOnlyHome();
-                return table.insert(RECORD, text);
-            }
+    @Override
+    public Identity identify() {
+        return new Identity("", lock.acquire(), "", "");
+    }
 
-            @Override
-            public boolean replace(Version read, String text) throws IOException {
-                return table.replace(RECORD, Long.parseLong(read.tag()), text);
-            }
-        });
+    @Override
+    public Fate fateOf(Identity process) {
+        return lock.hasEnded(process.evidence())
+                ? Fate.ended("its process on this machine has ended")
+                : Fate.unknown("it runs, or has not run on this machine");
     }
 
     /** Call after the instance has stopped. If its row can't be deleted now, a leader does that later. */
     @Override
     public void close() {
-        table.deleteAndClose(endpoint);
+        try {
+            if (hasEntered) {
+                hasEntered = false;
+                table.deleteAndClose(endpoint);
+            } else {
+                table.close();
+            }
+        } catch (IOException e) {
+            log.warn(
+                    "This instance could not tell its database that it has stopped. If it was the last one, the next start waits as after a crash. Close the NamespaceManager before its data source, and stop the database last. The failure: {}",
+                    e.getMessage());
+        } finally {
+            lock.release();
+        }
     }
 }

@@ -9,8 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Executor;
-import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -94,12 +92,19 @@ public final class JdbcPeers implements Peers.Jdbc {
      * Returns the platform of one instance. It does nothing until it is used.
      *
      * @param secret follows the table's secret; null if the instance has its own, or no TLS
-     * @param threads runs each task on a thread of its own
+     * @param peerPort 0 for the port after that of the endpoint
      */
     public JdbcDirectory open(
-            String cluster, String endpoint, @Nullable CurrentSecret secret, Executor threads, RandomGenerator random) {
-        PeerTable rows = new PeerTable(new KeptConnection(database, threads), table, cluster, random);
-        return new JdbcDirectory(this, rows, endpoint, secret);
+            String cluster, String endpoint, int peerPort, @Nullable CurrentSecret secret, JdbcContext context) {
+        long restoreMillis =
+                fence.toMillis() * 2 / 5; // the leader notices after another fifth, so its fence stays open
+        PeerTable rows = new PeerTable(new KeptConnection(database, context), table, cluster, restoreMillis, context);
+        return new JdbcDirectory(this, rows, endpoint, peerPort, secret, context);
+    }
+
+    /** See {@link FenceTime#firstStartMillis}. */
+    public long firstStartMillis() {
+        return FenceTime.firstStartMillis(fence.toMillis());
     }
 
     String tableName() {

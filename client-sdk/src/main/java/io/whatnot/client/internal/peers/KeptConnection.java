@@ -2,248 +2,264 @@ package io.whatnot.client.internal.peers;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLTimeoutException;
+import java.sql.SQLTransientConnectionException;
+import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection of a data source, which is kept, because a pool can be exhausted just when the cluster needs it. Each
- * statement is a transaction of its own, and has a time limit. Calls take turns.
+ * One connection of a data source, which is kept, because a pool can be exhausted just when the cluster needs it. It is replaced after
+ * a surprise and from time to time, so that it follows its pool to another user or server.
+ *
+ * <p>Calls take turns, and each statement is a transaction of its own. A driver's time-outs add up, so only threads that nobody has
+ * to wait for call it.
  */
-final class KeptConnection implements AutoCloseable {
-    private static final int PATIENCE_SECONDS = 5;
+final class KeptConnection {
+    private static final long STATEMENT_MILLIS = BorrowedConnection.STATEMENT_SECONDS * 1_000L;
+    /** A database that still answers has reported the end of the statement by then. */
+    private static final long PATIENCE_MILLIS = STATEMENT_MILLIS + 300;
+
+    private static final long TURN_MILLIS = 6_000;
+    private static final long CLOSE_MILLIS = 1_000;
+
+    private static final long KEEP_MILLIS = 120_000;
+    private static final long KEEP_MILLIS_IN_DOUBT = 5_000;
+    /** How long a statement waits for the successor of a connection that works. */
+    private static final long SUCCESSOR_MILLIS = 100;
+
+    /** A whole pool is evicted at once, but a database that stays read-only loses only one connection in this time. */
+    private static final long EVICTION_MILLIS = 5_000;
+
+    private static final int EVICTIONS_AT_ONCE = 32;
+    private static final int STATEMENTS_MAX = 32;
 
     /** Executes a statement whose parameters are set. */
     interface Use<T> {
         T of(PreparedStatement statement) throws SQLException;
     }
 
-    /** A connection, and the settings that it gets back when it returns to its pool. */
-    private static final class Borrowed {
-        final Connection connection;
-        boolean autoCommit = true;
-        boolean readsUncommitted;
-        int networkMillis = -1;
-        /** H2 keeps the time limit of a statement for its whole connection. */
-        int querySeconds = -1;
-
-        Borrowed(Connection connection) {
-            this.connection = connection;
-        }
-    }
-
-    private final DataSource source;
-    private final Executor threads;
+    private final JdbcContext context;
+    private final ConnectionRequests requests;
     private final Lock turn = new ReentrantLock(true);
+    private final AtomicInteger statements = new AtomicInteger();
 
-    /** A data source may block for minutes, so a thread of its own asks it. Null if nobody has asked. */
-    private @Nullable CompletableFuture<Borrowed> borrowed;
-
-    private volatile String lastRefusal = "";
+    private @Nullable BorrowedConnection kept;
+    private long renewedAt;
+    private long evictedUntil;
+    private volatile Dialect dialect = Dialect.UNKNOWN;
+    private volatile boolean isInDoubt;
     private volatile boolean isClosed;
 
-    KeptConnection(DataSource source, Executor threads) {
-        this.threads = threads;
-        this.source = source;
+    KeptConnection(DataSource source, JdbcContext context) {
+        this.context = context;
+        this.requests = new ConnectionRequests(source, context, this::keepLatecomer);
+        this.evictedUntil = context.now() - EVICTIONS_AT_ONCE * EVICTION_MILLIS;
+    }
+
+    /** That of the latest connection. */
+    Dialect dialect() {
+        return dialect;
+    }
+
+    /** The pool may lead to another database by now. */
+    void doubt() {
+        isInDoubt = true;
     }
 
     /**
-     * Executes a statement. If a connection that has worked before turns out to be dead, the statement is sent again.
+     * Executes a statement. If a connection that has worked before turns out to be useless, the statement is sent again.
      *
-     * @throws SQLException if the database refuses it
+     * @throws SQLException if the database refuses it, or does not answer in time. It may then have taken effect
      * @throws IOException if there is no connection
      */
-    <T> T execute(String sql, Use<T> use, Object... parameters) throws SQLException, IOException {
-        awaitTurn();
+    <T> T execute(Function<Dialect, String> sql, Use<T> use, Object... parameters) throws SQLException, IOException {
+        return inTurn(TURN_MILLIS, PATIENCE_MILLIS, sql, use, parameters);
+    }
+
+    /** Executes a last statement with little patience, and closes in any case. */
+    void closeAfter(String sql, Object... parameters) throws SQLException, IOException {
+        boolean wasInterrupted = Thread.interrupted();
         try {
-            boolean mayBeStale = isConnected();
-            try {
-                return attempt(sql, use, parameters);
-            } catch (SQLException e) {
-                if (mayBeStale && borrowed == null) {
-                    return attempt(sql, use, parameters);
-                }
-                throw e;
-            }
+            inTurn(CLOSE_MILLIS, CLOSE_MILLIS, any -> sql, PreparedStatement::executeUpdate, parameters);
         } finally {
-            turn.unlock();
-            if (isClosed) {
-                close();
+            close();
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
             }
         }
     }
 
-    private void awaitTurn() throws IOException {
+    private <T> T inTurn(
+            long turnMillis, long patienceMillis, Function<Dialect, String> sql, Use<T> use, Object[] parameters)
+            throws SQLException, IOException {
         try {
-            if (!turn.tryLock(PATIENCE_SECONDS + 1, TimeUnit.SECONDS)) {
-                throw new IOException("the database does not answer, or gives no connection. Check that it runs, and"
-                        + " that this machine reaches it" + lastRefusal);
+            if (statements.get() >= STATEMENTS_MAX || !turn.tryLock(turnMillis, TimeUnit.MILLISECONDS)) {
+                throw new IOException(
+                        "the database does not answer, or gives no connection. Check that it runs, and that this machine reaches it"
+                                + requests.lastRefusal());
             }
-        } catch (InterruptedException e) {
-            throw interrupted();
-        }
-    }
-
-    private boolean isConnected() {
-        return borrowed != null && borrowed.isDone() && !borrowed.isCompletedExceptionally();
-    }
-
-    private <T> T attempt(String sql, Use<T> use, Object[] parameters) throws SQLException, IOException {
-        Borrowed now = connect();
-        try (PreparedStatement statement = now.connection.prepareStatement(sql)) {
-            now.querySeconds = now.querySeconds < 0 ? statement.getQueryTimeout() : now.querySeconds;
-            // The database ends the statement before the driver gives up the connection, so none is left waiting there.
-            statement.setQueryTimeout(PATIENCE_SECONDS - 1);
-            for (int i = 0; i < parameters.length; i++) {
-                statement.setObject(i + 1, parameters[i]);
-            }
-            return use.of(statement);
-        } catch (SQLException e) {
-            // After a failover, a connection may lead to what is now a replica.
-            if (SqlFailure.isReadOnly(e) || SqlFailure.isOfConnection(e) || !isValid(now.connection)) {
-                borrowed = null;
-                giveBack(now);
-            }
-            throw e;
-        }
-    }
-
-    private static boolean isValid(Connection connection) {
-        try {
-            return connection.isValid(1);
-        } catch (SQLException e) {
-            return false;
-        }
-    }
-
-    private Borrowed connect() throws IOException {
-        if (borrowed == null) {
-            if (isClosed) {
-                throw new IOException("this instance has stopped");
-            }
-            borrowed = borrow();
-        }
-        try {
-            return borrowed.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        } catch (TimeoutException e) {
-            throw new IOException(
-                    "the data source gives no connection. Check that the database runs, and that the pool has room for"
-                            + " the one connection that Whatnot keeps" + lastRefusal,
-                    e);
-        } catch (ExecutionException e) {
-            borrowed = null;
-            throw new IOException(
-                    "can't connect to the database. Check that it runs, and the data source's address and password"
-                            + lastRefusal,
-                    e);
-        } catch (InterruptedException e) {
-            throw interrupted();
-        }
-    }
-
-    private CompletableFuture<Borrowed> borrow() {
-        CompletableFuture<Borrowed> result = new CompletableFuture<>();
-        Runnable ask = () -> {
             try {
-                result.complete(prepare(new Borrowed(source.getConnection())));
-                lastRefusal = "";
-            } catch (SQLException | RuntimeException | Error e) {
-                lastRefusal = " (" + SqlFailure.text(e) + ")";
-                result.completeExceptionally(e);
-            }
-        };
-        threads.execute(ask);
-        return result;
-    }
-
-    private static Borrowed prepare(Borrowed fresh) throws SQLException {
-        Connection connection = fresh.connection;
-        try {
-            fresh.autoCommit = connection.getAutoCommit();
-            connection.setAutoCommit(true);
-            // An instance must not act on a record that may yet be rolled back.
-            fresh.readsUncommitted = connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED;
-            if (fresh.readsUncommitted) {
-                connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-            }
-            int networkMillis = connection.getNetworkTimeout();
-            connection.setNetworkTimeout(Runnable::run, PATIENCE_SECONDS * 1_000);
-            fresh.networkMillis = networkMillis;
-        } catch (SQLFeatureNotSupportedException e) {
-            // The limit of the statements remains.
-        } catch (SQLException | RuntimeException e) {
-            giveBack(fresh);
-            throw e;
-        }
-        return fresh;
-    }
-
-    private static void giveBack(Borrowed used) {
-        try (Connection connection = used.connection) {
-            if (used.querySeconds >= 0) {
-                try (var statement = connection.createStatement()) {
-                    statement.setQueryTimeout(used.querySeconds);
-                }
-            }
-            if (used.networkMillis >= 0) {
-                connection.setNetworkTimeout(Runnable::run, used.networkMillis);
-            }
-            if (used.readsUncommitted) {
-                connection.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
-            }
-            connection.setAutoCommit(used.autoCommit);
-        } catch (SQLException | RuntimeException dead) {
-            // Its pool discards it.
-        }
-    }
-
-    private static InterruptedIOException interrupted() {
-        Thread.currentThread().interrupt();
-        return new InterruptedIOException("the wait for the database was interrupted");
-    }
-
-    /** Executes a last statement if a connection is at hand, and closes. A failure is ignored. */
-    void closeAfter(String sql, Object... parameters) {
-        isClosed = true;
-        try {
-            if (turn.tryLock(1, TimeUnit.SECONDS)) {
+                boolean mayBeStale = kept != null;
                 try {
-                    if (isConnected()) {
-                        attempt(sql, PreparedStatement::executeUpdate, parameters);
+                    return attempt(patienceMillis, sql, use, parameters);
+                } catch (SQLException e) {
+                    if (mayBeStale && kept == null) {
+                        return attempt(patienceMillis, sql, use, parameters);
                     }
-                } finally {
-                    turn.unlock();
+                    throw e;
                 }
+            } finally {
+                endTurn();
             }
-        } catch (SQLException | IOException ignored) {
-            // The caller does not depend on it.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the wait for the database was interrupted");
+        }
+    }
+
+    private <T> T attempt(long patienceMillis, Function<Dialect, String> sql, Use<T> use, Object[] parameters)
+            throws SQLException, IOException, InterruptedException {
+        BorrowedConnection now = connect(patienceMillis);
+        long sentAt = context.now();
+        CompletableFuture<T> answer = send(() -> now.execute(sql.apply(now.dialect()), use, parameters));
+        try {
+            T result = answer.get(patienceMillis, TimeUnit.MILLISECONDS);
+            requests.endBurst();
+            // If the time limit ends PostgreSQL's wait for its synchronous standby, the statement succeeds, but a
+            // failover loses it.
+            if (context.now() - sentAt >= STATEMENT_MILLIS) {
+                throw new SQLTimeoutException("a statement has reached its time limit");
+            }
+            return result;
+        } catch (ExecutionException e) {
+            SQLException failure = e.getCause() instanceof SQLException known ? known : new SQLException(e.getCause());
+            dropUnlessSound(now, failure);
+            throw failure;
+        } catch (TimeoutException e) {
+            abandon(now, answer);
+            requests.suspectIdleConnections();
+            throw new SQLTransientConnectionException("it does not answer", e);
+        } catch (InterruptedException e) {
+            abandon(now, answer);
+            throw e;
+        }
+    }
+
+    private <T> CompletableFuture<T> send(Callable<T> statement) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        context.threads().execute(() -> {
+            statements.incrementAndGet();
+            try {
+                answer.complete(statement.call());
+            } catch (Exception | Error e) {
+                answer.completeExceptionally(e);
+            } finally {
+                statements.decrementAndGet();
+            }
+        });
+        return answer;
+    }
+
+    private void abandon(BorrowedConnection busy, CompletableFuture<?> answer) {
+        kept = null;
+        var unused = answer.whenCompleteAsync((result, failure) -> busy.giveBack(), context.threads());
+    }
+
+    /** After a failover, a connection may lead to what is now a replica, and pools take that for healthy. */
+    private void dropUnlessSound(BorrowedConnection used, SQLException failure) {
+        if (SqlFailure.isOfStatement(failure)) {
+            return;
+        }
+        kept = null;
+        if (SqlFailure.isReadOnly(failure) && context.now() - evictedUntil >= 0) {
+            evictedUntil =
+                    Math.max(evictedUntil, context.now() - EVICTIONS_AT_ONCE * EVICTION_MILLIS) + EVICTION_MILLIS;
+            release(used::evict);
+        } else {
+            release(used::giveBack);
+        }
+    }
+
+    /** Waits a little, so that the pool mostly has its connection back before anybody asks for the next. */
+    private void release(Runnable how) {
+        try {
+            CompletableFuture.runAsync(how, context.threads()).get(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException dead) {
+            // Its pool discards it.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private BorrowedConnection connect(long patienceMillis) throws IOException, InterruptedException {
+        if (kept == null) {
+            keep(requests.take(patienceMillis));
+        } else if (context.now() - renewedAt >= (isInDoubt ? KEEP_MILLIS_IN_DOUBT : KEEP_MILLIS)) {
+            renewedAt = context.now();
+            isInDoubt = false;
+            try {
+                keep(requests.take(SUCCESSOR_MILLIS));
+            } catch (IOException exhausted) {
+                // The old one serves until the pool has another.
+            }
+        }
+        return Objects.requireNonNull(kept);
+    }
+
+    /** An instance may send no statement for days, and must not hold two connections meanwhile. */
+    private void keepLatecomer() {
+        turn.lock();
+        try {
+            BorrowedConnection late = requests.poll();
+            if (late != null) {
+                keep(late);
+            }
         } finally {
+            endTurn();
+        }
+    }
+
+    private void keep(BorrowedConnection next) {
+        BorrowedConnection old = kept;
+        kept = next;
+        renewedAt = context.now();
+        if (old != null) {
+            release(old::giveBack);
+        }
+        if (!next.dialect().equals(dialect) && !next.dialect().isSupported()) {
+            context.log().warn("{}.", next.dialect().whyUnsupported());
+        }
+        dialect = next.dialect();
+    }
+
+    private void endTurn() {
+        turn.unlock();
+        if (isClosed) {
             close();
         }
     }
 
     /** If a call is under way, the connection is returned when that ends. */
-    @Override
-    public void close() {
+    void close() {
         isClosed = true;
+        requests.close();
         if (turn.tryLock()) {
             try {
-                if (borrowed != null) {
-                    var unused = borrowed.thenAccept(KeptConnection::giveBack);
-                    borrowed = null;
-                }
+                Stream.of(kept, requests.poll()).filter(Objects::nonNull).forEach(each -> release(each::giveBack));
+                kept = null;
             } finally {
                 turn.unlock();
             }

@@ -31,7 +31,8 @@ final class OwnAddress {
                 .filter(each -> !each.isLoopbackAddress() && !each.isLinkLocalAddress())
                 .findFirst()
                 .orElse(InetAddress.getLoopbackAddress())
-                .getHostAddress();
+                .getHostAddress()
+                .replaceFirst("%.*", ""); // the name of its interface means nothing on another machine
     }
 
     /** After the first pair of ports the order is random, so that instances that start together rarely meet twice. */

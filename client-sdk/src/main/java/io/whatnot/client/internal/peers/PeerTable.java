@@ -1,5 +1,6 @@
 package io.whatnot.client.internal.peers;
 
+import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.wire.Endpoints;
 import java.io.IOException;
 import java.sql.PreparedStatement;
@@ -11,11 +12,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.random.RandomGenerator;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The rows of one cluster in the table. The statements are the same for all databases, and none reads a clock. */
+/** The rows of one cluster in the table. No statement reads a clock. */
 final class PeerTable {
     private static final int ATTEMPTS = 3;
     private static final int TEXTS_MAX = 5_000;
@@ -27,10 +29,16 @@ final class PeerTable {
     private final KeptConnection connection;
     private final String table;
     private final String cluster;
-    private final RandomGenerator random;
+    private final JdbcContext context;
+    private final long restoreMillis;
 
-    PeerTable(KeptConnection connection, String table, String cluster, RandomGenerator random) {
-        this.random = random;
+    private boolean hasExisted;
+    private @Nullable Long missingSince;
+
+    /** @param restoreMillis how long it leaves a table that has vanished to a restore, which would fail if it found one */
+    PeerTable(KeptConnection connection, String table, String cluster, long restoreMillis, JdbcContext context) {
+        this.context = context;
+        this.restoreMillis = restoreMillis;
         this.connection = connection;
         this.table = table;
         this.cluster = cluster;
@@ -47,17 +55,22 @@ final class PeerTable {
     }
 
     Optional<Row> read(String name) throws IOException {
-        return select("and name = ?", 1, cluster, name).stream().findAny();
+        return execute(
+                        dialect -> dialect.fromPrimary(selection("and name = ?")),
+                        statement -> rows(statement, 1),
+                        cluster,
+                        name)
+                .stream()
+                .findAny();
     }
 
-    /** Rows with content come first, so the limit cuts only those without. */
+    /** It may read from a replica. Long rows come first, so the limit cuts only those of instances. */
     List<Row> readAll(int limit) throws IOException {
-        return select("order by length(content) desc", limit, cluster);
+        return execute(any -> selection("order by length(content) desc"), statement -> rows(statement, limit), cluster);
     }
 
-    private List<Row> select(String rest, int limit, Object... parameters) throws IOException {
-        String sql = "select cluster_name, name, version, content from " + table + " where cluster_name = ? " + rest;
-        return execute(sql, statement -> rows(statement, limit), parameters);
+    private String selection(String rest) {
+        return "select cluster_name, name, version, content from " + table + " where cluster_name = ? " + rest;
     }
 
     private List<Row> rows(PreparedStatement statement, int limit) throws SQLException {
@@ -88,7 +101,7 @@ final class PeerTable {
     /** Returns false if there is such a row. */
     boolean insert(String name, String content) throws IOException {
         String sql = "insert into " + table + " (cluster_name, name, version, content) values (?, ?, ?, ?)";
-        return execute(sql, PeerTable::inserts, cluster, name, newVersion(), content);
+        return execute(dialect -> dialect.onlyWithKey(sql), PeerTable::inserts, cluster, name, newVersion(), content);
     }
 
     private static boolean inserts(PreparedStatement statement) throws SQLException {
@@ -103,26 +116,62 @@ final class PeerTable {
     }
 
     /** Returns false unless the row has that version. */
-    boolean replace(String name, long version, String content) throws IOException {
-        String sql =
-                "update " + table + " set version = ?, content = ? where cluster_name = ? and name = ? and version = ?";
-        return execute(sql, PreparedStatement::executeUpdate, newVersion(), content, cluster, name, version) == 1;
+    boolean replace(long version, Row next) throws IOException {
+        return updates(
+                "set version = ?, content = ? where cluster_name = ? and name = ? and version = ?",
+                next.version,
+                next.content,
+                cluster,
+                next.name,
+                version);
     }
 
-    /** Gives the row a new version. Returns false if there is none. */
-    boolean touch(String name) throws IOException {
-        String sql = "update " + table + " set version = ? where cluster_name = ? and name = ?";
-        return execute(sql, PreparedStatement::executeUpdate, newVersion(), cluster, name) == 1;
+    /** Returns false if there is no such row. */
+    boolean overwrite(String name, String content) throws IOException {
+        return updates(
+                "set version = ?, content = ? where cluster_name = ? and name = ?",
+                newVersion(),
+                content,
+                cluster,
+                name);
+    }
+
+    /** Whether the row's content begins with this text, which has no wildcards. It writes, so that no replica answers. */
+    boolean beginsWith(String name, String text) throws IOException {
+        boolean isFound = updates(
+                "set version = ? where cluster_name = ? and name = ? and content like ?",
+                newVersion(),
+                cluster,
+                name,
+                text + "%");
+        if (!isFound) {
+            connection.doubt();
+        }
+        return isFound;
+    }
+
+    private boolean updates(String rest, Object... parameters) throws IOException {
+        return execute(any -> "update " + table + " " + rest, PreparedStatement::executeUpdate, parameters) == 1;
     }
 
     void delete(Collection<String> names) throws IOException {
         Object[] parameters = Stream.concat(Stream.of(cluster), names.stream()).toArray();
-        execute(deletion(names.size()), PreparedStatement::executeUpdate, parameters);
+        execute(any -> deletion(names.size()), PreparedStatement::executeUpdate, parameters);
     }
 
     /** Deletes the row if that is possible at once, and returns the connection. */
-    void deleteAndClose(String name) {
-        connection.closeAfter(deletion(1), cluster, name);
+    void deleteAndClose(String name) throws IOException {
+        try {
+            connection.closeAfter(deletion(1), cluster, name);
+        } catch (SQLException e) {
+            if (!SqlFailure.lacksTable(e)) {
+                throw new IOException(SqlFailure.text(e), e);
+            }
+        }
+    }
+
+    void close() {
+        connection.close();
     }
 
     private String deletion(int names) {
@@ -142,7 +191,9 @@ final class PeerTable {
             }
             for (String schema : table.contains(".") ? List.<String>of() : schemas()) {
                 List<String> names = namesIn(schema + "." + table);
-                if (!names.contains(probe) && names.stream().anyMatch(Endpoints::isOne)) {
+                if (!names.contains(probe)
+                        && names.stream().anyMatch(Endpoints::isOne)
+                        && !hasOnPrimary(schema + "." + table, probe)) {
                     throw new IOException(
                             "the table " + schema + "." + table + " lists instances of the cluster \"" + cluster
                                     + "\", but this connection leads to another table " + table
@@ -156,27 +207,42 @@ final class PeerTable {
     }
 
     IOException wrongKey() {
-        return new IOException(
-                "the table " + table + " lacks the primary key (cluster_name, name), or has another. Drop it"
-                        + " while no instance runs, and create it by: " + creation());
+        return new IOException(whyWrongKey());
+    }
+
+    private String whyWrongKey() {
+        return "the table " + table
+                + " lacks the primary key (cluster_name, name), or has another. If it is being restored, wait for that. Otherwise drop it while no instance runs, and create it by: "
+                + creation();
     }
 
     /** Those with a table of this name. */
     private List<String> schemas() throws IOException {
-        return texts("select table_schema from information_schema.tables where lower(table_name) = lower(?)", table)
+        return texts(
+                        any -> "select table_schema from information_schema.tables where lower(table_name) = lower(?)",
+                        table)
                 .stream()
                 .filter(SCHEMA.asMatchPredicate())
                 .toList();
     }
 
     private List<String> namesIn(String other) throws IOException {
-        return texts("select name from " + other + " where cluster_name = ?", cluster);
+        return texts(any -> "select name from " + other + " where cluster_name = ?", cluster);
+    }
+
+    private boolean hasOnPrimary(String other, String name) throws IOException {
+        return !texts(
+                        dialect -> dialect.fromPrimary(
+                                "select name from " + other + " where cluster_name = ? and name = ?"),
+                        cluster,
+                        name)
+                .isEmpty();
     }
 
     /** Returns nothing if the database refuses the statement, as it does for the tables of other users. */
-    private List<String> texts(String sql, String parameter) throws IOException {
+    private List<String> texts(Function<Dialect, String> sql, Object... parameters) throws IOException {
         try {
-            return connection.execute(sql, PeerTable::firstColumn, parameter);
+            return connection.execute(sql, PeerTable::firstColumn, parameters);
         } catch (SQLException e) {
             if (SqlFailure.isOfConnection(e) || SqlFailure.isTimeout(e)) {
                 throw new IOException(explain(e, ""), e);
@@ -196,17 +262,26 @@ final class PeerTable {
         return texts;
     }
 
-    private long newVersion() {
-        return random.nextLong(Long.MAX_VALUE);
+    long newVersion() {
+        return context.random().nextLong(1, Long.MAX_VALUE);
     }
 
     /** A missing table is created. That can fail because another instance does the same, so the statement decides. */
-    private <T> T execute(String sql, KeptConnection.Use<T> use, Object... parameters) throws IOException {
+    private <T> T execute(Function<Dialect, String> sql, KeptConnection.Use<T> use, Object... parameters)
+            throws IOException {
         String whyNotCreated = "";
         for (int attempt = 1; ; attempt++) {
             try {
-                return connection.execute(sql, use, parameters);
+                T result = connection.execute(sql, use, parameters);
+                exists();
+                return result;
             } catch (SQLException e) {
+                if (SqlFailure.lacksTable(e) && mayBeInRestore()) {
+                    throw new IOException(
+                            "the table " + table + " was dropped. Unless a restore brings it back within "
+                                    + ReadableDuration.ofMillis(restoreMillis) + ", this instance creates it again",
+                            e);
+                }
                 if (attempt == ATTEMPTS || !(SqlFailure.lacksTable(e) || SqlFailure.hasLostRace(e))) {
                     throw new IOException(explain(e, whyNotCreated), e);
                 }
@@ -215,10 +290,22 @@ final class PeerTable {
         }
     }
 
+    private synchronized void exists() {
+        hasExisted = true;
+        missingSince = null;
+    }
+
+    private synchronized boolean mayBeInRestore() {
+        if (missingSince == null) {
+            missingSince = context.now();
+        }
+        return hasExisted && context.now() - missingSince < restoreMillis;
+    }
+
     /** Returns why it has failed; empty if it has not. */
     private String create() throws IOException {
         try {
-            connection.execute(creation(), PreparedStatement::executeUpdate);
+            connection.execute(any -> creation(), PreparedStatement::executeUpdate);
             return "";
         } catch (SQLException e) {
             return SqlFailure.text(e);
@@ -227,6 +314,12 @@ final class PeerTable {
 
     private String explain(SQLException failure, String whyNotCreated) {
         String said = " (" + SqlFailure.text(failure) + "). ";
+        if (!connection.dialect().isSupported() && !SqlFailure.isOfConnection(failure)) {
+            return connection.dialect().whyUnsupported() + " (" + SqlFailure.text(failure) + ")";
+        }
+        if (SqlFailure.lacksKey(failure)) {
+            return whyWrongKey();
+        }
         if (failure instanceof OtherCaseException) {
             return "the table " + table + " has a cluster \"" + failure.getMessage()
                     + "\", which this database can't tell" + " from \"" + cluster
@@ -240,7 +333,8 @@ final class PeerTable {
             return "the database is read-only" + said + "Connect to the primary, and not to a replica";
         }
         if (SqlFailure.isTimeout(failure)) {
-            return "the database is too slow" + said + "Check its load, and that no transaction locks the table "
+            return "the database is too slow" + said
+                    + "Check its load, that its synchronous standby runs, and that no transaction locks the table "
                     + table;
         }
         if (SqlFailure.isOfConnection(failure)) {

@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientConnectionException;
+import java.sql.SQLWarning;
 import java.util.Objects;
 import java.util.Set;
 
@@ -48,6 +49,22 @@ final class SqlFailure {
 
     static boolean isTimeout(SQLException failure) {
         return failure instanceof SQLTimeoutException || state(failure).equals("57014");
+    }
+
+    /** PostgreSQL's answer to {@link Dialect#onlyWithKey}. */
+    static boolean lacksKey(SQLException failure) {
+        return state(failure).equals("42P10");
+    }
+
+    /** Whether another connection would fare no better. */
+    static boolean isOfStatement(SQLException failure) {
+        return !isOfConnection(failure)
+                && (lacksTable(failure) || lacksKey(failure) || hasLostRace(failure) || isTimeout(failure));
+    }
+
+    /** Whether somebody has cancelled PostgreSQL's wait for its synchronous standby. The warning has no code of its own. */
+    static boolean isUnreplicated(SQLWarning warning) {
+        return String.valueOf(warning.getMessage()).contains("synchron");
     }
 
     /** The first line of the message, and that of the root cause if it says more. */

@@ -21,4 +21,9 @@ public interface RecordKeeper {
      * @return true once that is certain; false if it can't be ensured now
      */
     CompletableFuture<Boolean> keepRevision(long revision);
+
+    /** Whether this session may be opened now. If not, the record says that no such session exists, and is being corrected. */
+    default boolean admits(ReplicatedLog.SessionKey session) {
+        return true;
+    }
 }

@@ -3,11 +3,15 @@ package io.whatnot.core.engine.leader;
 import com.google.protobuf.ByteString;
 import io.whatnot.core.engine.base.Answer;
 import io.whatnot.core.engine.base.HeapBudget;
+import io.whatnot.core.engine.base.RecordKeeper;
 import io.whatnot.core.engine.base.ReplicatedLog;
+import io.whatnot.core.model.Command;
 import io.whatnot.core.model.Entry;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
+import io.whatnot.core.model.Secret;
+import io.whatnot.core.model.SessionCommand;
 import io.whatnot.core.protocol.EntryCodec;
 import io.whatnot.core.time.Scheduler;
 import java.util.ArrayList;
@@ -109,6 +113,12 @@ public final class Proposer {
             sink.answer(Answer.refusedBeforeTheLog(ErrorCode.UNAVAILABLE, fenced));
             return;
         }
+        if (!isAdmitted(request.request().command())) {
+            sink.answer(Answer.tryLater(
+                    "the leader must first note in the cluster's record that it has another client; if this lasts, check its database",
+                    20));
+            return;
+        }
         if (!isPriority && (waiting.get() >= WAITING_MAX || waitingBytes.get() >= WAITING_BYTES_MAX)) {
             sink.answer(Answer.tryLater("the leader has " + waiting.get() + " requests waiting; try again later", 50));
             return;
@@ -129,6 +139,14 @@ public final class Proposer {
         waitingBytes.addAndGet(request.bytes().size());
         (isPriority ? first : others).add(request.sender(), new Submission(request, sink));
         drain();
+    }
+
+    private boolean isAdmitted(Command command) {
+        Secret secret = command instanceof SessionCommand.Open open
+                ? open.secret()
+                : command instanceof SessionCommand.Reclaim reclaim ? reclaim.secret() : null;
+        RecordKeeper keeper = secret == null ? null : log.recordKeeper();
+        return secret == null || keeper == null || keeper.admits(new ReplicatedLog.SessionKey(secret));
     }
 
     /** Advances cluster time in the log, with an empty entry if no request is queued. */

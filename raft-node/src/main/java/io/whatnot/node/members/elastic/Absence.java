@@ -2,11 +2,22 @@ package io.whatnot.node.members.elastic;
 
 import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.core.wire.StreamFailure.Reason;
+import org.jspecify.annotations.Nullable;
 
-/** Why an endpoint gave no answer. */
-record Absence(Reason reason, String text) {
+/**
+ * Why an endpoint gave no answer that counts.
+ *
+ * @param ignored the report of an instance that has not shown that it uses this one's directory
+ * @param usesOtherTable whether it has looked for this instance there in vain
+ */
+record Absence(Reason reason, String text, @Nullable Report ignored, boolean usesOtherTable) {
     static Absence of(Throwable failure) {
-        return new Absence(StreamFailure.reasonOf(failure), Loop.reason(failure));
+        return new Absence(StreamFailure.reasonOf(failure), Loop.reason(failure), null, false);
+    }
+
+    /** Whether an instance of this cluster may run there, and only be slow or cut off. */
+    boolean mayBeAlive() {
+        return reason != Reason.NOBODY_LISTENS && !usesOtherTable;
     }
 
     /** Whether its certificate shows that an instance of this cluster runs there. */

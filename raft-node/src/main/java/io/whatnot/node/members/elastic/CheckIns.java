@@ -2,17 +2,22 @@ package io.whatnot.node.members.elastic;
 
 import io.whatnot.node.members.elastic.seat.Generation;
 import io.whatnot.node.members.elastic.seat.MemberId;
+import io.whatnot.node.members.elastic.seat.Seat;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a leader knows of the instances from their check-ins, one for each endpoint. */
+/** What a leader knows of the instances from their check-ins, one for each endpoint. An instance with slow round trips gets more time for everything. */
 final class CheckIns {
     /** A member that has not followed for this time is replaced. A wrong suspicion costs only a copy of the data. */
     static final long SILENT_MILLIS = 3_000;
+
+    /** A voter that acknowledges entries keeps its place for so long without a check-in. */
+    private static final long ACKNOWLEDGING_MILLIS = 20_000;
 
     /** A member that gets nowhere for this time counts as silent. */
     static final long STUCK_MILLIS = 60_000;
@@ -34,14 +39,18 @@ final class CheckIns {
     private final Loop loop;
     private final Generation generation;
     private final MemberId leader;
+    private final RoundTrips own;
     private final Map<String, Entry> entries = new HashMap<>();
     /** Nobody is suspected for the time before this. */
     private long attentiveSince;
 
-    CheckIns(Loop loop, Generation generation, MemberId leader) {
+    private Set<MemberId> acknowledging = Set.of();
+
+    CheckIns(Loop loop, Generation generation, MemberId leader, RoundTrips own) {
         this.loop = loop;
         this.generation = generation;
         this.leader = leader;
+        this.own = own;
         this.attentiveSince = loop.now();
     }
 
@@ -115,8 +124,13 @@ final class CheckIns {
             return report.id();
         }
 
+        /** Each check-in, and the reaction to its answer, is late by a round trip. */
+        private long slackMillis() {
+            return 2 * report.roundTripMillis();
+        }
+
         boolean isUpToDate() {
-            return loop.now() - reachedMarkOf < LAG_MILLIS;
+            return loop.now() - reachedMarkOf < LAG_MILLIS + slackMillis();
         }
 
         boolean isUpToDateFor(long millis) {
@@ -144,7 +158,7 @@ final class CheckIns {
 
         /** Whether it is to become a learner, or is becoming a member. */
         boolean isCalled() {
-            return loop.now() - calledAt < CALL_MILLIS && !isDismissed && !report.isLeaving();
+            return loop.now() - calledAt < CALL_MILLIS + slackMillis() && !isDismissed && !report.isLeaving();
         }
 
         boolean wasCalledLately() {
@@ -179,7 +193,7 @@ final class CheckIns {
         }
 
         boolean wasHeardWithin(long millis) {
-            return loop.now() - heardAt < millis;
+            return loop.now() - heardAt < millis + slackMillis();
         }
     }
 
@@ -205,6 +219,11 @@ final class CheckIns {
     /** The leader was busy or paused, so silence until now says nothing. */
     void wasInattentive() {
         attentiveSince = loop.now();
+    }
+
+    /** See {@link Seat#acknowledgingVoters}. */
+    void acknowledged(Set<MemberId> voters) {
+        acknowledging = voters;
     }
 
     void forgetOld() {
@@ -239,11 +258,13 @@ final class CheckIns {
         return isSilentFor(SILENT_MILLIS, member);
     }
 
-    boolean isSilentFor(long millis, MemberId member) {
+    boolean isSilentFor(long usualMillis, MemberId member) {
         if (member.equals(leader)) {
             return false;
         }
         long now = loop.now();
+        long millis = Math.max(usualMillis, acknowledging.contains(member) ? ACKNOWLEDGING_MILLIS : 0)
+                + of(member).map(Entry::slackMillis).orElse(2 * own.slowestMillis());
         return isGone(member)
                 || (now - attentiveSince >= millis
                         && of(member)
@@ -257,7 +278,8 @@ final class CheckIns {
         return member.equals(leader)
                 || (!isGone(member)
                         && of(member)
-                                .filter(entry -> loop.now() - entry.followedAt < Steward.CHECK_IN_MILLIS * 3 / 2)
+                                .filter(entry -> loop.now() - entry.followedAt
+                                        < Steward.CHECK_IN_MILLIS * 3 / 2 + entry.slackMillis())
                                 .isPresent());
     }
 }

@@ -14,6 +14,8 @@ import java.util.List;
  * @param term of the last leader that wrote; leaders of earlier terms may not write
  * @param ttlMillis no client counts on a lease for longer
  * @param topRevision the next epoch must begin above this revision
+ * @param hasSoleHolder see {@link SoleHolder}
+ * @param isProvisional whether its only voter is an {@linkplain ThisInstance#isOutsider outsider}
  */
 record ClusterRecord(
         long serial,
@@ -22,7 +24,9 @@ record ClusterRecord(
         long term,
         long ttlMillis,
         long topRevision,
-        List<MemberProcess> voters) {
+        List<MemberProcess> voters,
+        boolean hasSoleHolder,
+        boolean isProvisional) {
     private static final int FORMAT = 1;
 
     ClusterRecord {
@@ -47,7 +51,15 @@ record ClusterRecord(
     /** The record of a generation whose last voter has stopped. A write that is still on its way can't follow it. */
     ClusterRecord ended(boolean hasHolders) {
         return new ClusterRecord(
-                serial + 1, service, generation, Long.MAX_VALUE, hasHolders ? ttlMillis : 0, topRevision, List.of());
+                serial + 1,
+                service,
+                generation,
+                Long.MAX_VALUE,
+                hasHolders ? ttlMillis : 0,
+                topRevision,
+                List.of(),
+                false,
+                isProvisional);
     }
 
     String text() {
@@ -60,6 +72,8 @@ record ClusterRecord(
                         .setTerm(term)
                         .setTtlMillis(ttlMillis)
                         .setTopRevision(topRevision)
+                        .setSoleHolder(hasSoleHolder)
+                        .setProvisional(isProvisional)
                         .addAllVoters(voters.stream().map(Messages::of).toList()));
     }
 
@@ -75,7 +89,9 @@ record ClusterRecord(
                         stored.getTerm(),
                         stored.getTtlMillis(),
                         stored.getTopRevision(),
-                        stored.getVotersList().stream().map(Messages::read).toList());
+                        stored.getVotersList().stream().map(Messages::read).toList(),
+                        stored.getSoleHolder(),
+                        stored.getProvisional());
             }
         } catch (TextFormat.ParseException | IllegalArgumentException e) {
             throw new IOException(

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +17,6 @@ import org.slf4j.LoggerFactory;
 /** The way of an instance out of its cluster. The leader removes it; this class waits for that. */
 final class Departure {
     private static final Logger LOG = LoggerFactory.getLogger(Departure.class);
-
-    /** The time for the last write of the record. */
-    static final long RECORD_MILLIS = 3_000;
 
     private static final String REMEDY = "Let a readiness probe ask readiness(), so that an old instance stops only"
             + " when a new one has the data. Or give the instances a longer grace period, or the setting leaveMillis.";
@@ -109,7 +107,7 @@ final class Departure {
             loop.after(POLL_MILLIS, () -> check(over));
         } else {
             others.listNewcomers(this::isNewcomer).thenAccept(newcomers -> {
-                if (isFree() && newcomers.isEmpty()) {
+                if (isFree() && newcomers.filter(Set::isEmpty).isPresent()) {
                     over.complete(true);
                 }
                 loop.after(LIST_MILLIS, () -> check(over));
@@ -148,30 +146,8 @@ final class Departure {
         }
         Generation generation = Objects.requireNonNull(self.generation());
         self.stopReplica();
-        boolean hasHolders = self.status().hasHolders();
-        CompletableFuture<Boolean> written = new CompletableFuture<>();
-        loop.after(records == null ? 0 : RECORD_MILLIS, () -> written.complete(false));
-        if (records != null) {
-            writeEnd(records, generation, hasHolders, written);
-        }
-        return written;
-    }
-
-    private void writeEnd(
-            Records store, Generation generation, boolean hasHolders, CompletableFuture<Boolean> written) {
-        store.read()
-                .thenCompose(read -> {
-                    ClusterRecord old = read.record();
-                    return old == null || !old.generation().isGroupOf(generation)
-                            ? CompletableFuture.completedFuture(false)
-                            : store.replace(read, old.ended(hasHolders));
-                })
-                .whenComplete((isWritten, failure) -> {
-                    if (failure != null || isWritten) {
-                        written.complete(failure == null);
-                    } else if (!written.isDone()) {
-                        loop.after(LIST_MILLIS / 2, () -> writeEnd(store, generation, hasHolders, written));
-                    }
-                });
+        return records == null
+                ? CompletableFuture.completedFuture(false)
+                : records.end(generation, self.status().hasHolders());
     }
 }

@@ -1,5 +1,6 @@
 package io.whatnot.node.members.elastic;
 
+import io.whatnot.core.embedded.Directory;
 import io.whatnot.core.embedded.FenceTime;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.platform.Platform;
@@ -14,8 +15,11 @@ import org.slf4j.LoggerFactory;
 final class Fence {
     private static final Logger LOG = LoggerFactory.getLogger(Fence.class);
 
+    private static final long OVERDUE_MILLIS = 1_500;
+
     private final Loop loop;
     private final long millis;
+    private final long renewalMillis;
     private volatile long renewedAt;
     private volatile String obstacle = "";
     private long failedAt;
@@ -26,6 +30,7 @@ final class Fence {
                 .map(FenceTime::checked)
                 .map(Duration::toMillis)
                 .orElse(0L);
+        this.renewalMillis = FenceTime.renewalMillis(millis, platform instanceof Directory);
         this.renewedAt = loop.longAgo();
         if (exists() && !hasRecord) {
             throw new IllegalArgumentException("a fence needs a record, but Peers.recordOf(...) is empty for "
@@ -53,7 +58,12 @@ final class Fence {
     }
 
     boolean isDue() {
-        return exists() && ageMillis() >= millis / 5;
+        return exists() && ageMillis() >= renewalMillis;
+    }
+
+    /** Whether a leader whose last renewal has this age is in trouble. */
+    boolean isOverdue(long leadersAgeMillis) {
+        return exists() && leadersAgeMillis >= renewalMillis + OVERDUE_MILLIS;
     }
 
     /** A write that was sent at that time has succeeded. */

@@ -1,15 +1,18 @@
 package io.whatnot.node.members.elastic;
 
+import io.whatnot.core.embedded.FenceTime;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.wire.StreamFailure.Reason;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The grounds of a record with a fence: it has stood still for the fence's time, or no absent voter matters. The platform is
- * not asked for proofs, so a false one does no harm.
+ * The grounds of a record with a fence: it has stood still for the fence's time, or no absent voter matters. Only a directory
+ * is asked for proofs, because those of other platforms can be false.
  */
 final class FenceGrounds implements Grounds {
     private static final int SHOWN_MAX = 5;
@@ -17,11 +20,14 @@ final class FenceGrounds implements Grounds {
     private final RecordedVoters voters;
     private final FenceWatch watch;
     private final long fenceMillis;
+    private final OtherInstances others;
+    private final Set<MemberProcess> ended = new HashSet<>();
 
-    FenceGrounds(RecordedVoters voters, FenceWatch watch, long fenceMillis) {
+    FenceGrounds(RecordedVoters voters, FenceWatch watch, long fenceMillis, OtherInstances others) {
         this.voters = voters;
         this.watch = watch;
         this.fenceMillis = fenceMillis;
+        this.others = others;
     }
 
     @Override
@@ -30,7 +36,40 @@ final class FenceGrounds implements Grounds {
     }
 
     @Override
+    public CompletableFuture<?> inquire(ReachedInstances reached) {
+        return CompletableFuture.allOf(voters.all().stream()
+                .filter(voter ->
+                        others.directory().isPresent() && reached.of(voter.id()).isEmpty())
+                .map(voter -> others.fateOf(voter).thenApply(fate -> fate.hasEnded() && ended.add(voter)))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Any sign of another instance counts against the record, which may have been restored. */
+    @Override
+    public boolean provesNoHolder(ReachedInstances reached) {
+        ClusterRecord record = voters.record();
+        return record != null
+                && record.hasSoleHolder()
+                && ended.containsAll(record.voters())
+                && reached.generation().isEmpty()
+                && silent(reached).findAny().isEmpty();
+    }
+
+    /** A cluster whose table was emptied writes its record again with its next renewal. */
+    private boolean mayBeJustEmptied() {
+        return voters.record() == null
+                && others.directory()
+                        .filter(it -> Math.min(it.intactMillis(), watch.stillMillis())
+                                < FenceTime.firstStartMillis(fenceMillis))
+                        .isPresent();
+    }
+
+    @Override
     public String objection(ReachedInstances reached) {
+        if (mayBeJustEmptied()) {
+            return "the table has no record of the cluster, as at its very first start. The cluster begins unless a running one writes its record within "
+                    + ReadableDuration.ofMillis(FenceTime.firstStartMillis(fenceMillis));
+        }
         if (watch.hasRunOut(fenceMillis)) {
             return "";
         }
@@ -47,7 +86,7 @@ final class FenceGrounds implements Grounds {
             return "the cluster has no record, but it may have been deleted while a cluster runs"
                     + silent(reached).map(each -> "; " + each).collect(Collectors.joining()) + ". " + goesOn;
         }
-        String absent = voters.describeAbsent(reached, voter -> false, voter -> "");
+        String absent = voters.describeAbsent(reached, ended::contains, voter -> "");
         if (absent.isEmpty()) {
             return "";
         }

@@ -1,6 +1,7 @@
 package io.whatnot.node.members.elastic;
 
 import io.whatnot.core.platform.Platform;
+import io.whatnot.node.members.elastic.seat.Generation;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,8 @@ final class FenceWatch {
     private boolean hasRead;
     private boolean hasSeenRenewal;
     private boolean hasSeenRecord;
+    private @Nullable Generation generation;
+    private long generationSince;
     private long since;
     private long failedAt;
 
@@ -21,13 +24,28 @@ final class FenceWatch {
 
     /** Call after the read has returned, because the version may have been written just before that. */
     void saw(Records.Read read) {
-        hasSeenRecord |= read.record() != null;
+        ClusterRecord record = read.record();
+        hasSeenRecord |= record != null;
+        if (record != null && !record.generation().equals(generation)) {
+            generation = record.generation();
+            generationSince = loop.now();
+        }
         if (!hasRead || !Objects.equals(version, read.version())) {
             hasSeenRenewal = hasRead;
             hasRead = true;
             version = read.version();
             since = loop.now();
         }
+    }
+
+    /** For how long the record has been as it is. */
+    long stillMillis() {
+        return hasRead ? loop.now() - since : 0;
+    }
+
+    /** For how long the record's generation was seen at work. */
+    long workingMillis() {
+        return generation == null ? 0 : since - generationSince;
     }
 
     boolean hasSeenRecord() {
@@ -43,6 +61,11 @@ final class FenceWatch {
         return hasRead
                 && loop.now() - since >= Fence.withDrift(fenceMillis)
                 && loop.now() - failedAt >= fenceMillis / 2;
+    }
+
+    /** When the watched version will have stood still for so long; {@link Long#MAX_VALUE} if it has. */
+    long millisUntil(long stillMillis) {
+        return stillMillis() < stillMillis ? stillMillis - stillMillis() : Long.MAX_VALUE;
     }
 
     /** Whether somebody has written the record so lately that a leader seems to be at work. */

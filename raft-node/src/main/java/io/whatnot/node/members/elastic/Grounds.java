@@ -21,6 +21,11 @@ interface Grounds {
         return false;
     }
 
+    /** Whether all who could count on a lease are proven dead, so that no recovery is needed. */
+    default boolean provesNoHolder(ReachedInstances reached) {
+        return false;
+    }
+
     /** Advice that can cause two clusters waits until the trouble has lasted. */
     static boolean hasLasted(ThisInstance self) {
         return self.millisWithoutLeader() >= 60_000;

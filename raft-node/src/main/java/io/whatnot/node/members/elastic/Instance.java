@@ -85,7 +85,7 @@ public final class Instance implements AutoCloseable {
 
     /** See {@link ElasticNode#sessionIs}. */
     public void sessionIs(Secret session) {
-        loop.execute(() -> participant.sessionIs(session));
+        participant.sessionIs(session);
     }
 
     /** See {@link ElasticNode#watchClient}. */
@@ -106,7 +106,7 @@ public final class Instance implements AutoCloseable {
             return;
         }
         isClosed = true;
-        await(participant::close, participant.leaveMillis() + Departure.RECORD_MILLIS + STOP_MILLIS);
+        await(participant::close, participant.leaveMillis() + Records.END_MILLIS + STOP_MILLIS);
         scheduler.close();
         lookout.close();
         platformCalls.shutdownNow();

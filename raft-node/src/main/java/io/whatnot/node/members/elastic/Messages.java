@@ -51,7 +51,9 @@ final class Messages {
                 .setLevel(status.level())
                 .setStateBytes(status.stateBytes())
                 .setStrained(report.isStrained())
-                .setObstacle(report.obstacle());
+                .setObstacle(report.obstacle())
+                .setRoundTripMillis((int) report.roundTripMillis())
+                .setLacksRecord(report.lacksRecord());
         Optional.ofNullable(report.leaveTimes())
                 .ifPresent(times -> message.setLeaveTimes(LeaveTimes.newBuilder()
                         .setPatienceMillis(times.patienceMillis())
@@ -105,7 +107,9 @@ final class Messages {
                         : null,
                 message.getStrained(),
                 message.getObstacle(),
-                message.hasSession() ? new SessionKey(new Secret(secret.getHigh(), secret.getLow())) : null);
+                message.hasSession() ? new SessionKey(new Secret(secret.getHigh(), secret.getLow())) : null,
+                Math.min(RoundTrips.MILLIS_MAX, Integer.toUnsignedLong(message.getRoundTripMillis())),
+                message.getLacksRecord());
     }
 
     static InstanceRun of(MemberProcess process) {

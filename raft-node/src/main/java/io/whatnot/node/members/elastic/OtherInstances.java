@@ -1,15 +1,20 @@
 package io.whatnot.node.members.elastic;
 
+import com.google.common.collect.Sets;
 import io.whatnot.core.embedded.Directory;
 import io.whatnot.core.platform.Platform;
+import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.Endpoints;
-import io.whatnot.core.wire.StreamFailure.Reason;
 import io.whatnot.node.members.elastic.seat.InstanceCalls;
 import io.whatnot.node.members.elastic.seat.MemberId;
 import io.whatnot.node.raft.v1.ElasticMessages.InstanceRequest;
+import io.whatnot.node.raft.v1.ElasticMessages.InstanceResponse;
+import io.whatnot.node.raft.v1.ElasticMessages.TableCheck;
 import io.whatnot.node.raft.v1.ElasticMessages.Verdict;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -18,31 +23,55 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The other instances: the platform's list of them, and requests to them. Futures complete on the loop. */
 final class OtherInstances {
     /** A longer list is cut. */
     static final int LISTED_MAX = 1_024;
 
+    /** How long a round waits for a report, unless answers are slow. */
     private static final long ASK_MILLIS = 1_000;
 
     /** A check-in that fails begins a search, which a starved machine can't afford. */
     static final long CHECK_IN_MILLIS = 3_000;
 
-    /** For requests that start or stop a replica. */
-    private static final long ORDER_MILLIS = 5_000;
+    /** For all other requests. */
+    private static final long ANSWER_MILLIS = 5_000;
+
+    /** Kubernetes' API is left alone for up to 12 s after it has refused a call. */
+    private static final long LIST_OUTAGE_MILLIS = 15_000;
+
+    /** Nobody can join while a directory is down, and a pool that was closed must not hold up a stop. */
+    private static final long DIRECTORY_OUTAGE_MILLIS = 3_000;
 
     private final Loop loop;
     private final Platform platform;
     private final InstanceCalls calls;
+    private final String ownEndpoint;
+    private final RoundTrips roundTrips;
+    private final @Nullable DirectoryView directory;
 
-    OtherInstances(Loop loop, Platform platform, InstanceCalls calls) {
+    /** The requests for reports that have no answer yet, by endpoint. */
+    private final Map<String, Request> unanswered = new HashMap<>();
+
+    private Set<String> newcomers = Set.of();
+    private @Nullable Long listFailsSince;
+
+    private record Request(CompletableFuture<Answer> answer, long sentAt) {}
+
+    OtherInstances(Loop loop, ThisInstance self, Platform platform, InstanceCalls calls, RandomGenerator random) {
         this.loop = loop;
         this.platform = platform;
         this.calls = calls;
+        this.ownEndpoint = self.id().endpoint();
+        this.roundTrips = self.roundTrips();
+        this.directory = platform instanceof Directory own ? new DirectoryView(loop, self, own, calls, random) : null;
     }
 
     /** An instance's response; elastic.proto explains the fields. */
@@ -54,7 +83,8 @@ final class OtherInstances {
             int copies,
             OptionalLong renewalAgeMillis,
             String pause,
-            boolean isUnlisted) {}
+            boolean isUnlisted,
+            TableCheck tableCheck) {}
 
     /** The answers of several instances, and why the rest gave none; both by endpoint. */
     record Answers(Map<String, Answer> answers, Map<String, Absence> problems) {
@@ -65,6 +95,9 @@ final class OtherInstances {
 
     /** The endpoints of all instances, which should include this one. */
     CompletableFuture<Set<String>> list() {
+        if (directory != null) {
+            return directory.enter().thenApply(entries -> new TreeSet<>(entries.keySet()));
+        }
         return loop.platform(
                 "endpoints",
                 () -> platform.endpoints().stream()
@@ -74,34 +107,41 @@ final class OtherInstances {
     }
 
     /**
-     * The listed instances that may follow a voter; empty if the list fails. An instance enters a directory only when it
-     * listens, so one that refuses connections has crashed, and is not still starting.
+     * The listed instances that may follow a voter. Never fails. While the list does, nothing is known at first, and later the last
+     * result stands.
      */
-    CompletableFuture<Set<String>> listNewcomers(Predicate<String> isNewcomer) {
-        return list().exceptionally(failure -> Set.of()).thenCompose(listed -> {
-            Set<String> newcomers = listed.stream().filter(isNewcomer).collect(Collectors.toCollection(TreeSet::new));
-            return ask(hasDirectory() ? newcomers : Set.of(), report -> {}).thenApply(asked -> {
-                asked.problems().forEach((endpoint, why) -> {
-                    if (why.reason() == Reason.NOBODY_LISTENS) {
-                        newcomers.remove(endpoint);
+    CompletableFuture<Optional<Set<String>>> listNewcomers(Predicate<String> isNewcomer) {
+        long askedAt = loop.now();
+        return list().thenCompose(listed -> withoutCrashed(new TreeSet<>(Sets.filter(listed, isNewcomer::test))))
+                .handle((found, failure) -> {
+                    if (failure == null) {
+                        listFailsSince = null;
+                        newcomers = found;
+                        return Optional.of(found);
                     }
+                    listFailsSince = listFailsSince == null ? askedAt : listFailsSince;
+                    return loop.now() - listFailsSince
+                                    < (directory == null ? LIST_OUTAGE_MILLIS : DIRECTORY_OUTAGE_MILLIS)
+                            ? Optional.empty()
+                            : Optional.of(new TreeSet<>(Sets.filter(newcomers, isNewcomer::test)));
                 });
-                return newcomers;
+    }
+
+    /** An instance enters a directory only when it listens, so one that refuses connections is not still starting. */
+    private CompletableFuture<Set<String>> withoutCrashed(Set<String> listed) {
+        return ask(directory == null ? Set.of() : listed, report -> {}).thenApply(asked -> {
+            asked.problems().forEach((endpoint, why) -> {
+                if (!why.mayBeAlive()) {
+                    listed.remove(endpoint);
+                }
             });
+            return listed;
         });
     }
 
-    /** Whether the instances keep the list themselves. */
-    boolean hasDirectory() {
-        return platform instanceof Directory;
-    }
-
-    /** Only with a directory. */
-    CompletableFuture<?> unlist(Collection<String> endpoints) {
-        return loop.platform("remove", () -> {
-            ((Directory) platform).remove(endpoints);
-            return endpoints;
-        });
+    /** Empty unless the instances keep the list themselves. */
+    Optional<DirectoryView> directory() {
+        return Optional.ofNullable(directory);
     }
 
     Optional<Duration> trustedAfter() {
@@ -127,42 +167,115 @@ final class OtherInstances {
     CompletableFuture<Answer> checkIn(MemberId leader, Report own) {
         return send(
                 leader.endpoint(),
-                InstanceRequest.newBuilder().setCheckIn(Messages.of(own)).build());
+                InstanceRequest.newBuilder()
+                        .setCheckIn(Messages.of(own))
+                        .setPeerPort(calls.peerPorts().of(own.endpoint()))
+                        .build());
     }
 
     CompletableFuture<Answer> send(String endpoint, InstanceRequest request) {
-        long millis = request.hasSeal() || request.hasLead()
-                ? ORDER_MILLIS
-                : request.hasCheckIn() ? CHECK_IN_MILLIS : ASK_MILLIS;
-        return loop.back(calls.call(endpoint, request, millis)
-                .thenApply(response -> new Answer(
-                        Messages.read(response.getReport()),
-                        response.getDone(),
-                        response.getVerdict(),
-                        response.getAgainMillis(),
-                        response.getCopies(),
-                        response.hasRenewalAgeMillis()
-                                ? OptionalLong.of(response.getRenewalAgeMillis())
-                                : OptionalLong.empty(),
-                        response.getPause(),
-                        response.getUnlisted())));
+        long sentAt = loop.now();
+        long millis = roundTrips.patience(request.hasCheckIn() ? CHECK_IN_MILLIS : ANSWER_MILLIS);
+        return loop.back(calls.call(endpoint, request, millis)).thenApply(response -> {
+            if (!request.hasSeal() && !request.hasLead()) {
+                roundTrips.answered(sentAt);
+            }
+            return read(response);
+        });
     }
 
-    /** Asks for reports, and passes each to the listener when it arrives. */
+    private Answer read(InstanceResponse response) {
+        Report report = Messages.read(response.getReport());
+        if (response.getVerdict() != Verdict.VERDICT_NONE) {
+            for (MemberId member : report.status().membership().members()) {
+                if (!member.endpoint().equals(ownEndpoint)) {
+                    calls.peerPorts().set(member.endpoint(), response.getPeerPortsOrDefault(member.endpoint(), 0));
+                }
+            }
+        }
+        return new Answer(
+                report,
+                response.getDone(),
+                response.getVerdict(),
+                response.getAgainMillis(),
+                response.getCopies(),
+                response.hasRenewalAgeMillis() ? OptionalLong.of(response.getRenewalAgeMillis()) : OptionalLong.empty(),
+                response.getPause(),
+                response.getUnlisted(),
+                response.getTableCheck());
+    }
+
+    /**
+     * Asks for reports. An instance that still owes one is not asked again, and gets no more time.
+     *
+     * @param listener gets each report when it arrives, also after the future has completed
+     */
     CompletableFuture<Answers> ask(Collection<String> endpoints, Consumer<Report> listener) {
-        return sendToAll(endpoints, InstanceRequest.getDefaultInstance(), listener);
+        Answers all = new Answers(new TreeMap<>(), new TreeMap<>());
+        return whenAll(endpoints, all, endpoint -> {
+            Request request = requestTo(endpoint);
+            request.answer.thenAccept(answer -> {
+                if (doubt(answer) == null) {
+                    listener.accept(answer.report);
+                }
+            });
+            return inTime(request).thenAccept(answer -> {
+                Absence doubt = doubt(answer);
+                if (doubt == null) {
+                    all.answers.put(endpoint, answer);
+                } else {
+                    all.problems.put(endpoint, doubt);
+                }
+            });
+        });
+    }
+
+    /** Like {@link #ask}, but each instance gets a new request and its full time. */
+    CompletableFuture<Answers> askAfresh(Collection<String> endpoints) {
+        endpoints.forEach(unanswered::remove);
+        return ask(endpoints, report -> {});
+    }
+
+    private @Nullable Absence doubt(Answer answer) {
+        return directory == null ? null : directory.doubt(answer.report, answer.tableCheck);
+    }
+
+    private Request requestTo(String endpoint) {
+        Request open = unanswered.get(endpoint);
+        if (open != null && loop.now() - open.sentAt < roundTrips.patience(ANSWER_MILLIS)) {
+            return open;
+        }
+        InstanceRequest.Builder message = InstanceRequest.newBuilder();
+        directory().map(DirectoryView::introduction).ifPresent(message::setIntroduction);
+        Request request = new Request(send(endpoint, message.build()), loop.now());
+        unanswered.put(endpoint, request);
+        request.answer.whenComplete((answer, failure) -> unanswered.remove(endpoint, request));
+        return request;
+    }
+
+    private CompletableFuture<Answer> inTime(Request request) {
+        long millis = roundTrips.patience(ASK_MILLIS);
+        CompletableFuture<Answer> answer = request.answer.copy();
+        Scheduler.Timer limit = loop.after(
+                Math.max(0, request.sentAt + millis - loop.now()),
+                () -> answer.completeExceptionally(new IOException("it did not answer within " + millis + " ms")));
+        return answer.whenComplete((done, failure) -> limit.cancel());
     }
 
     /** Completes when all have answered or failed. */
-    CompletableFuture<Answers> sendToAll(
-            Collection<String> endpoints, InstanceRequest request, Consumer<Report> listener) {
+    CompletableFuture<Answers> sendToAll(Collection<String> endpoints, InstanceRequest request) {
         Answers all = new Answers(new TreeMap<>(), new TreeMap<>());
+        return whenAll(
+                endpoints,
+                all,
+                endpoint -> send(endpoint, request).thenAccept(answer -> all.answers.put(endpoint, answer)));
+    }
+
+    private static CompletableFuture<Answers> whenAll(
+            Collection<String> endpoints, Answers all, Function<String, CompletableFuture<?>> call) {
         CompletableFuture<?>[] each = endpoints.stream()
-                .map(endpoint -> send(endpoint, request).handle((answer, failure) -> {
-                    if (failure == null) {
-                        all.answers.put(endpoint, answer);
-                        listener.accept(answer.report);
-                    } else {
+                .map(endpoint -> call.apply(endpoint).handle((done, failure) -> {
+                    if (failure != null) {
                         all.problems.put(endpoint, Absence.of(failure));
                     }
                     return endpoint;

@@ -5,15 +5,10 @@ import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.core.time.Scheduler;
-import io.whatnot.node.members.elastic.seat.Generation;
 import io.whatnot.node.members.elastic.seat.Host;
 import io.whatnot.node.members.elastic.seat.InstanceCalls;
 import io.whatnot.node.members.elastic.seat.MemberId;
 import io.whatnot.node.members.elastic.seat.Seat;
-import io.whatnot.node.raft.v1.ElasticMessages.InstanceRequest;
-import io.whatnot.node.raft.v1.ElasticMessages.InstanceResponse;
-import io.whatnot.node.raft.v1.ElasticMessages.LeadRequest;
-import io.whatnot.node.raft.v1.ElasticMessages.SealRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -40,6 +35,7 @@ final class Participant {
     private final InstanceCalls calls;
     private final ThisInstance self;
     private final OtherInstances others;
+    private final IncomingRequests requests;
     private final @Nullable Records records;
     private final Supplier<Takeover> takeovers;
     private final Trouble waiting;
@@ -70,12 +66,13 @@ final class Participant {
         this.platform = platform;
         this.calls = host.calls();
         String service = Objects.requireNonNull(platform.service(), "Peers.service() must not return null");
-        this.others = new OtherInstances(loop, platform, calls);
         this.records = platform.recordOf(cluster)
                 .map(store -> new Records(loop, store))
                 .orElse(null);
         Fence fence = new Fence(loop, platform, records != null);
         this.self = new ThisInstance(loop, host, fence, Owner::new, random, service, endpoint, levelMax);
+        this.others = new OtherInstances(loop, self, platform, calls, random);
+        this.requests = new IncomingRequests(loop, self, platform, calls.peerPorts(), this::inOffice);
         Duration trustedAfter = platform.trustedAfter().orElse(null);
         this.takeovers = () -> new Takeover(loop, self, others, records, trustedAfter, random);
         this.waiting = new Trouble(loop, problem -> LOG.warn("Waiting for cluster \"{}\": {}.", cluster, problem));
@@ -89,6 +86,7 @@ final class Participant {
         this.deaths = new Deaths(loop, self, others);
         this.lookout = new Lookout(host);
         this.vitals = new Vitals(loop, self, host, lookout, waiting, this::inOffice, this::changed);
+        RecordProbe probe = new RecordProbe(loop, self, others, records);
         this.seeker = new Seeker(
                 loop,
                 self,
@@ -98,6 +96,7 @@ final class Participant {
                 answer -> {
                     deaths.heard(answer.report());
                     vitals.heard(answer);
+                    probe.heard(answer);
                 },
                 vitals::publish);
     }
@@ -109,18 +108,23 @@ final class Participant {
      */
     void start(Scheduler aside) throws IOException {
         self.open();
-        calls.answerWith(request -> CompletableFuture.supplyAsync(() -> answer(request), loop));
+        calls.answerWith(requests::answer);
         loop.execute(() -> identify(loop.now()));
         loop.execute(vitals::watch);
         aside.repeat(Watchdog.LOOK_MILLIS, lookout::look);
         loop.execute(seeker::wake);
     }
 
-    void sessionIs(Secret session) {
-        self.sessionIs(new SessionKey(session));
-        if (self.contact() != null) {
-            seeker.wake();
-        }
+    /** For any thread. Call before the session is opened. */
+    void sessionIs(Secret secret) {
+        SessionKey session = new SessionKey(secret);
+        self.soleHolder().sessionIs(session);
+        loop.execute(() -> {
+            self.sessionIs(session);
+            if (self.contact() != null) {
+                seeker.wake();
+            }
+        });
     }
 
     Vitals vitals() {
@@ -198,28 +202,6 @@ final class Participant {
         return Optional.ofNullable(steward);
     }
 
-    private InstanceResponse answer(InstanceRequest request) {
-        if (isClosed) {
-            throw new IllegalStateException("this instance is stopping");
-        }
-        InstanceResponse.Builder response = InstanceResponse.newBuilder();
-        switch (request.getKindCase()) {
-            case CHECK_IN -> inOffice().ifPresent(it -> it.answer(Messages.read(request.getCheckIn()), response));
-            case SEAL -> {
-                SealRequest seal = request.getSeal();
-                Generation ending = seal.hasGeneration() ? Messages.read(seal.getGeneration()) : null;
-                response.setDone(self.seal(ending, seal.getBallot(), seal.getTopRevision()));
-            }
-            case LEAD -> {
-                LeadRequest lead = request.getLead();
-                response.setDone(self.lead(
-                        Messages.read(lead.getHeir()), Messages.read(lead.getGeneration()), lead.getBallot()));
-            }
-            case KIND_NOT_SET -> {}
-        }
-        return response.setReport(Messages.of(self.report())).build();
-    }
-
     /** See {@link Departure#await}. */
     CompletableFuture<Boolean> leave() {
         return departure().await();
@@ -240,6 +222,7 @@ final class Participant {
         self.prepareToClose();
         return leave().thenCompose(left -> {
                     isClosed = true;
+                    requests.close();
                     seeker.stop();
                     return departure().endCluster();
                 })
@@ -286,6 +269,15 @@ final class Participant {
                 self.keepRevision(revision);
                 return leader.recorder().keepTopRevision();
             });
+        }
+
+        @Override
+        public boolean admits(SessionKey session) {
+            if (self.soleHolder().admits(session)) {
+                return true;
+            }
+            loop.execute(() -> inOffice().ifPresent(leader -> leader.recorder().renewIfDue()));
+            return false;
         }
 
         private CompletableFuture<Boolean> keep(Function<Steward, CompletableFuture<Boolean>> how) {

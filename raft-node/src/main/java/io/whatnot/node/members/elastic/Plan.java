@@ -108,11 +108,14 @@ final class Plan {
                         times != null ? "this instance is leaving" : "this instance is short of memory or disk"));
     }
 
-    /** A hand-over to the next voter in a circle, so that each gets its turn. */
+    /** A hand-over to the next voter in a circle that reaches the record, so that each gets its turn. */
     Optional<Step> relief() {
         return staying.stream()
                 .filter(voter -> checkIns.isAlive(voter)
-                        && checkIns.of(voter).filter(CheckIns.Entry::isUpToDate).isPresent())
+                        && checkIns.of(voter)
+                                .filter(entry ->
+                                        entry.isUpToDate() && !entry.report().lacksRecord())
+                                .isPresent())
                 .min(Comparator.comparing((MemberId voter) -> voter.compareTo(own.id()) < 0)
                         .thenComparing(Comparator.naturalOrder()))
                 .map(voter -> new Step(Kind.HAND_OVER, voter, "this instance can't renew the record"));
@@ -264,7 +267,8 @@ final class Plan {
         Comparator<CheckIns.Entry> best = Comparator.comparing(CheckIns.Entry::isStrained)
                 .thenComparing(CheckIns.Entry::wasCalledLately)
                 .thenComparing(apartFrom(membership.members()));
-        return clients().filter(other -> best.compare(other, client) < 0).count() < free
+        return free > 0
+                && clients().filter(other -> best.compare(other, client) < 0).count() < free
                 && clients().anyMatch(client::equals);
     }
 

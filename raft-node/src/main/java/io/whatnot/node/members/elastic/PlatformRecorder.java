@@ -27,6 +27,7 @@ final class PlatformRecorder implements Recorder {
     private final Records records;
     private final Generation generation;
     private final long term;
+    private final boolean hasDirectory;
     private final Runnable changed;
     private final Trouble trouble;
 
@@ -45,12 +46,19 @@ final class PlatformRecorder implements Recorder {
     private boolean isClosed;
 
     PlatformRecorder(
-            Loop loop, ThisInstance self, Records records, Generation generation, long term, Runnable changed) {
+            Loop loop,
+            ThisInstance self,
+            Records records,
+            Generation generation,
+            long term,
+            boolean hasDirectory,
+            Runnable changed) {
         this.loop = loop;
         this.self = self;
         this.records = records;
         this.generation = generation;
         this.term = term;
+        this.hasDirectory = hasDirectory;
         this.changed = changed;
         this.trouble = new Trouble(
                 loop, problem -> LOG.warn("the cluster's record can't be written: {}. {}", problem, consequence()));
@@ -120,7 +128,7 @@ final class PlatformRecorder implements Recorder {
 
     @Override
     public void renewIfDue() {
-        if (!isBusy && self.fence().isDue()) {
+        if (!isBusy && (self.fence().isDue() || self.soleHolder().needsCorrection())) {
             isDue = true;
             visit();
         }
@@ -181,6 +189,7 @@ final class PlatformRecorder implements Recorder {
             boolean isKept = failure == null && isWritten && !isClosed;
             if (isKept) {
                 self.fence().renewed(sentAt);
+                self.soleHolder().recorded(next.hasSoleHolder());
                 certain = idsOf(next.voters());
                 seen = next.voters();
             } else {
@@ -226,7 +235,9 @@ final class PlatformRecorder implements Recorder {
                 Objects.requireNonNull(wanted).stream()
                         .map(voter ->
                                 voter.isKnown() ? voter : processOf(voter.id()).orElse(voter))
-                        .toList());
+                        .toList(),
+                hasDirectory && wanted.size() == 1 && self.soleHolder().claim(),
+                self.isOutsider());
     }
 
     private void refuseWaiting() {

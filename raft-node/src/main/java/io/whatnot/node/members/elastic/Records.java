@@ -1,11 +1,17 @@
 package io.whatnot.node.members.elastic;
 
 import io.whatnot.core.platform.Platform;
+import io.whatnot.node.members.elastic.seat.Generation;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the {@link ClusterRecord}. Futures complete on the loop. */
 final class Records {
+    /** The time for the last write of a generation. */
+    static final long END_MILLIS = 3_000;
+
+    private static final long RETRY_MILLIS = 250;
+
     private final Loop loop;
     private final Platform.RecordStore store;
 
@@ -39,5 +45,29 @@ final class Records {
         return loop.platform(
                 version == null ? "recordOf(...).create" : "recordOf(...).replace",
                 () -> version == null ? store.create(next.text()) : store.replace(version, next.text()));
+    }
+
+    /** Notes that the last voter of a generation has stopped. Completes with whether that has succeeded. */
+    CompletableFuture<Boolean> end(Generation generation, boolean hasHolders) {
+        CompletableFuture<Boolean> written = new CompletableFuture<>();
+        loop.after(END_MILLIS, () -> written.complete(false));
+        writeEnd(generation, hasHolders, written);
+        return written;
+    }
+
+    private void writeEnd(Generation generation, boolean hasHolders, CompletableFuture<Boolean> written) {
+        read().thenCompose(read -> {
+                    ClusterRecord old = read.record();
+                    return old == null || !old.generation().isGroupOf(generation)
+                            ? CompletableFuture.completedFuture(false)
+                            : replace(read, old.ended(hasHolders));
+                })
+                .whenComplete((isWritten, failure) -> {
+                    if (failure != null || isWritten) {
+                        written.complete(failure == null);
+                    } else if (!written.isDone()) {
+                        loop.after(RETRY_MILLIS, () -> writeEnd(generation, hasHolders, written));
+                    }
+                });
     }
 }

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param isStrained whether its host is short of memory or disk
  * @param obstacle why it would not start a replica, unless it is leaving
  * @param session of its process; null if it has none, or does not say
+ * @param roundTripMillis see {@link RoundTrips}
+ * @param lacksRecord whether it could not relieve a leader that can't renew the record
  */
 record Report(
         MemberProcess process,
@@ -34,7 +36,9 @@ record Report(
         @Nullable LeaveTimes leaveTimes,
         boolean isStrained,
         String obstacle,
-        @Nullable SessionKey session) {
+        @Nullable SessionKey session,
+        long roundTripMillis,
+        boolean lacksRecord) {
     /**
      * The time that a leaving instance has from now on.
      *

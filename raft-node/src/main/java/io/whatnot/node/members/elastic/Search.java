@@ -6,12 +6,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +28,7 @@ final class Search {
 
     private static final long CLIENT_PAUSE_MILLIS = 1_000;
 
-    /** While members answer, the many plain clients ask ever less often, so that they don't hinder an election. */
+    /** While members may live, the many plain clients ask ever less often, so that they don't hinder an election. */
     private static final long CLIENT_PAUSE_MILLIS_MAX = 4_000;
 
     /** Each instance knows the leader, so a few are enough, however long the list is. */
@@ -49,10 +48,12 @@ final class Search {
     private final long begunAt;
 
     /** Leaders that others have named. */
-    private Set<String> hints = Set.of();
+    private final Set<String> hints = new TreeSet<>();
 
     private Set<String> listed = Set.of();
-    private boolean hasFoundData;
+    /** Whether an instance with data has answered, or a known member may only be slow. */
+    private boolean mayHaveMembers;
+
     private boolean isOver;
 
     Search(
@@ -76,6 +77,7 @@ final class Search {
     }
 
     void begin() {
+        others.directory().ifPresent(DirectoryView::drawNonce);
         round();
     }
 
@@ -89,14 +91,17 @@ final class Search {
         }
         boolean isQuick = !self.knownEndpoints().isEmpty() && loop.now() - begunAt < ELECTION_MILLIS;
         CompletableFuture<String> outcome = isQuick
-                ? ask(Set.of()).thenApply(answers -> "")
+                ? ask(membersToAsk()).thenApply(answers -> "")
                 : CompletableFuture.completedFuture(this).thenCompose(Search::roundWithPlatform);
         outcome.exceptionally(this::failed).thenAccept(problem -> {
             if (!isOver && !problem.isEmpty()) {
                 report(problem);
             }
             long pause = pauseMillis();
-            loop.after(isQuick ? QUICK_PAUSE_MILLIS : random.nextLong(pause / 2, 3 * pause / 2), this::round);
+            long dueMillis = Math.max(QUICK_PAUSE_MILLIS, takeover.dueInMillis());
+            loop.after(
+                    isQuick ? QUICK_PAUSE_MILLIS : Math.min(dueMillis, random.nextLong(pause / 2, 3 * pause / 2)),
+                    this::round);
         });
     }
 
@@ -111,7 +116,7 @@ final class Search {
         if (self.replica() != Report.Replica.NONE) {
             return MEMBER_PAUSE_MILLIS;
         }
-        long growth = hasFoundData ? (loop.now() - begunAt) / 4 : 0;
+        long growth = mayHaveMembers ? (loop.now() - begunAt) / 4 : 0;
         return Math.min(CLIENT_PAUSE_MILLIS + growth, CLIENT_PAUSE_MILLIS_MAX);
     }
 
@@ -148,43 +153,58 @@ final class Search {
     private void askUntil(CompletableFuture<?> platform) {
         loop.after(MEMBER_PAUSE_MILLIS, () -> {
             if (!platform.isDone() && !isOver) {
-                ask(Set.of()).thenRun(() -> askUntil(platform));
+                ask(membersToAsk()).thenRun(() -> askUntil(platform));
             }
         });
     }
 
-    /** The voters of the record, and some of the listed instances. */
+    /** Each member knows the leader, so a plain client asks only one while the platform has not answered. */
+    private Set<String> membersToAsk() {
+        Set<String> members = new TreeSet<>(self.knownEndpoints());
+        return self.replica() == Report.Replica.NONE ? sample(members, 1) : members;
+    }
+
+    /** A leader is among the voters of the record. Others are asked only if it names none, because each costs a connection. */
     private Set<String> named(CompletableFuture<Records.Read> read) {
-        List<String> rest = new ArrayList<>(listed);
-        Set<String> named = new TreeSet<>();
-        int sample = hasFoundData ? 1 : SAMPLE;
-        while (!rest.isEmpty() && named.size() < sample) {
-            named.add(rest.remove(random.nextInt(rest.size())));
-        }
+        Set<String> named = new TreeSet<>(self.knownEndpoints());
         ClusterRecord record =
                 read.isCompletedExceptionally() ? null : read.join().record();
-        if (record != null) {
+        if (record == null || record.voters().isEmpty()) {
+            named.addAll(sample(listed, mayHaveMembers || others.directory().isPresent() ? 1 : SAMPLE));
+        } else {
             record.voters().forEach(voter -> named.add(voter.id().endpoint()));
         }
         return named;
     }
 
-    private CompletableFuture<OtherInstances.Answers> ask(Set<String> more) {
-        Set<String> endpoints = new TreeSet<>(more);
+    private Set<String> sample(Set<String> endpoints, int count) {
+        List<String> rest = new ArrayList<>(endpoints);
+        rest.remove(self.id().endpoint());
+        Set<String> some = new TreeSet<>();
+        while (!rest.isEmpty() && some.size() < count) {
+            some.add(rest.remove(random.nextInt(rest.size())));
+        }
+        return some;
+    }
+
+    private CompletableFuture<OtherInstances.Answers> ask(Set<String> chosen) {
+        Set<String> endpoints = new TreeSet<>(chosen);
         endpoints.addAll(hints);
-        endpoints.addAll(self.knownEndpoints());
         endpoints.remove(self.id().endpoint());
+        hints.clear();
         return others.ask(endpoints, this::heard).thenApply(answers -> {
-            hasFoundData = answers.reports().anyMatch(report -> report.replica() != Report.Replica.NONE);
-            hints = answers.reports()
-                    .flatMap(report -> Stream.ofNullable(report.leader()))
-                    .map(MemberId::endpoint)
-                    .collect(Collectors.toSet());
+            Set<String> members = self.knownEndpoints();
+            mayHaveMembers = answers.reports().anyMatch(report -> report.replica() != Report.Replica.NONE)
+                    || answers.problems().entrySet().stream()
+                            .anyMatch(absent -> members.contains(absent.getKey())
+                                    && absent.getValue().mayBeAlive());
             return answers;
         });
     }
 
     private void heard(Report report) {
+        takeover.heard(report);
+        Optional.ofNullable(report.leader()).map(MemberId::endpoint).ifPresent(hints::add);
         if (!isOver && report.status().serves() && isOfOurService(report) && mayJoin(report)) {
             self.inTouchWith(report);
             found.run();

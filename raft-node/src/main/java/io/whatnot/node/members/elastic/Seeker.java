@@ -30,13 +30,32 @@ final class Seeker {
     private final Runnable afterStep;
 
     private Scheduler.Timer timer = () -> {};
-    /** Tells the answers to the latest step from those to earlier ones. */
-    private long step;
+    /** The only one whose answer counts. A slow leader gets no second one meanwhile. */
+    private @Nullable CheckIn running;
+
+    /** Whom a former leader has named as its successor. */
+    private @Nullable MemberId hint;
 
     private @Nullable Search search;
     private @Nullable MemberId raftLeader;
     private @Nullable Long doubtedSince;
     private boolean isStopped;
+
+    private static final class CheckIn {
+        final MemberId leader;
+        final Report sent;
+        final long sentAt;
+        final boolean followsHint;
+        /** Whether something has changed since, which the leader should hear at once. */
+        boolean isOutdated;
+
+        CheckIn(MemberId leader, Report sent, long sentAt, boolean followsHint) {
+            this.leader = leader;
+            this.sent = sent;
+            this.sentAt = sentAt;
+            this.followsHint = followsHint;
+        }
+    }
 
     Seeker(
             Loop loop,
@@ -74,7 +93,6 @@ final class Seeker {
     }
 
     private void step() {
-        step++;
         stepAfter(OtherInstances.CHECK_IN_MILLIS
                 + PAUSE_MILLIS); // unless something comes sooner, also if this step throws
         String problem = self.tryToOpen();
@@ -84,10 +102,17 @@ final class Seeker {
         Seat.Status status = self.status();
         MemberId known = self.replica() == Report.Replica.RUNNING ? status.leader() : null;
         boolean isNews = known != null && !known.equals(raftLeader);
+        if (known == null
+                && raftLeader != null
+                && status.membership().allVoters().contains(self.id())) {
+            running = null; // Raft notices a silent leader sooner than a check-in
+            self.outOfTouch();
+        }
         raftLeader = known;
         doubtedSince = isNews ? null : doubtedSince;
-        MemberId leader = isNews ? known : self.contact();
+        MemberId leader = isNews ? known : running != null ? running.leader : hint != null ? hint : self.contact();
         if (self.id().equals(known)) {
+            running = null;
             self.leads(status.membership());
             found();
         } else if (leader != null) {
@@ -96,6 +121,7 @@ final class Seeker {
             search = searches.get();
             search.begin();
         }
+        hint = null;
         afterStep.run();
     }
 
@@ -114,23 +140,46 @@ final class Seeker {
     }
 
     private void checkIn(MemberId leader) {
-        long ofStep = step;
-        Report sent = self.report();
-        long sentAt = loop.now();
-        others.checkIn(leader, sent)
+        // A full heap can lose an answer, so none is awaited for ever.
+        if (running != null
+                && running.leader.equals(leader)
+                && loop.now() - running.sentAt <= self.roundTrips().patience(OtherInstances.CHECK_IN_MILLIS)) {
+            running.isOutdated = true;
+            return;
+        }
+        CheckIn checkIn = new CheckIn(leader, self.report(), loop.now(), leader.equals(hint));
+        running = checkIn;
+        others.checkIn(leader, checkIn.sent)
                 .whenComplete((answer, failure) -> loop.execute(() -> {
-                    if (ofStep != step || isStopped) {
-                        return;
-                    }
-                    if (failure != null || answer.verdict() == Verdict.VERDICT_NONE || !isStillAs(sent)) {
-                        self.outOfTouch();
-                        doubtedSince = null;
-                        stepAfter(AGAIN_MILLIS_MIN);
-                    } else {
-                        answer.renewalAgeMillis().ifPresent(age -> self.fence().inherit(sentAt, age));
-                        obey(answer);
+                    if (checkIn.equals(running) && !isStopped) {
+                        running = null;
+                        answered(checkIn, answer);
                     }
                 }));
+    }
+
+    private void answered(CheckIn checkIn, OtherInstances.@Nullable Answer answer) {
+        if (answer == null || answer.verdict() == Verdict.VERDICT_NONE) {
+            MemberId named = answer == null || checkIn.followsHint ? null : successorIn(answer.report());
+            hint = checkIn.leader.equals(named) || self.id().equals(named) ? null : named;
+            self.outOfTouch();
+            doubtedSince = null;
+            stepAfter(AGAIN_MILLIS_MIN);
+        } else if (!isStillAs(checkIn.sent)) {
+            stepAfter(AGAIN_MILLIS_MIN);
+        } else {
+            answer.renewalAgeMillis().ifPresent(age -> self.fence().inherit(checkIn.sentAt, age));
+            obey(answer);
+            if (checkIn.isOutdated) {
+                wake();
+            }
+        }
+    }
+
+    private @Nullable MemberId successorIn(Report former) {
+        return !self.knows(former)
+                ? null
+                : former.status().leader() != null ? former.status().leader() : former.contact();
     }
 
     private boolean isStillAs(Report sent) {

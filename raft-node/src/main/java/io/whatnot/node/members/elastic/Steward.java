@@ -40,6 +40,7 @@ final class Steward {
     private final Loop loop;
     private final ThisInstance self;
     private final OtherInstances others;
+    private final @Nullable Records records;
     private final MemberId id;
     private final Generation generation;
     private final long term;
@@ -56,7 +57,7 @@ final class Steward {
 
     private Plan.@Nullable Step underWay;
 
-    /** The newcomers in the platform's list, while voters wait for them; null until it has come. */
+    /** The newcomers in the platform's list, while voters wait for them; null while that is unknown. */
     private @Nullable Set<String> listed;
 
     private boolean isListing;
@@ -77,15 +78,23 @@ final class Steward {
         this.loop = loop;
         this.self = self;
         this.others = others;
+        this.records = records;
         this.id = self.id();
         this.generation = Objects.requireNonNull(self.generation());
         this.term = term;
         this.deaths = deaths;
         this.changed = changed;
-        this.checkIns = new CheckIns(loop, generation, id);
+        this.checkIns = new CheckIns(loop, generation, id, self.roundTrips());
         this.recorder = records == null
                 ? new GroupRecorder(loop, self, others, checkIns, generation)
-                : new PlatformRecorder(loop, self, records, generation, term, () -> loop.execute(this::act));
+                : new PlatformRecorder(
+                        loop,
+                        self,
+                        records,
+                        generation,
+                        term,
+                        others.directory().isPresent(),
+                        () -> loop.execute(this::act));
         this.sweeper = new Sweeper(loop, others, checkIns, id.endpoint());
         this.begunAt = loop.now();
         this.notBefore = loop.now();
@@ -122,6 +131,9 @@ final class Steward {
         if (isClosed) {
             return;
         }
+        if (isInOffice()) {
+            checkIns.acknowledged(self.seat().acknowledgingVoters());
+        }
         act();
         tickedAt = loop.now();
         checkIns.forgetOld();
@@ -135,7 +147,21 @@ final class Steward {
                 lookedAt = loop.now();
                 recorder.lookForRival();
             }
+            if (self.isOutsider()) {
+                sweeper.lockedOut().ifPresent(this::giveWayTo);
+            }
         }
+    }
+
+    /** An outsider is always alone. If the record can't be told, the fence frees it. */
+    private void giveWayTo(String endpoint) {
+        LOG.warn(
+                "This instance gives up its cluster and the data, so that {} can begin one. The two don't reach each other, and this one has not reached the cluster before either.",
+                endpoint);
+        close();
+        self.drop("it gives way");
+        var unused = Objects.requireNonNull(records).end(generation, true);
+        changed.run();
     }
 
     /** Logs silent members, and asks the platform about them. */
@@ -186,6 +212,7 @@ final class Steward {
             return;
         }
         deaths.heard(report);
+        self.hasCompany();
         Plan plan = new Plan(own, checkIns, ended);
         Membership membership = own.status().membership();
         Verdict verdict = Verdict.VERDICT_STAY;
@@ -338,7 +365,7 @@ final class Steward {
         if (!isListing) {
             isListing = true;
             others.listNewcomers(this::isNewcomer).thenAccept(endpoints -> {
-                listed = endpoints;
+                listed = endpoints.orElse(null);
                 loop.after(TICK_MILLIS, () -> isListing = false);
                 act();
             });

@@ -10,8 +10,11 @@ import io.whatnot.node.members.elastic.seat.MemberId;
 import io.whatnot.node.raft.v1.ElasticMessages.InstanceRequest;
 import io.whatnot.node.raft.v1.ElasticMessages.LeadRequest;
 import io.whatnot.node.raft.v1.ElasticMessages.SealRequest;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -91,7 +94,7 @@ final class Succession {
                 .filter(endpoint -> !endpoint.equals(self.id().endpoint()))
                 .toList();
         return others.sendToAll(
-                        endpoints, InstanceRequest.newBuilder().setSeal(seal).build(), report -> {})
+                        endpoints, InstanceRequest.newBuilder().setSeal(seal).build())
                 .thenApply(answers -> {
                     if (!answers.answers().values().stream().allMatch(OtherInstances.Answer::isDone)
                             || !self.seal(ending, ballot, planned)) {
@@ -99,6 +102,10 @@ final class Succession {
                     }
                     answers.problems().putAll(all.absent());
                     ReachedInstances reached = ReachedInstances.of(self.report(), answers);
+                    if (all.withData().findAny().isPresent()
+                            && reached.withData().findAny().isEmpty()) {
+                        throw new IllegalStateException("the instances with data have stopped answering");
+                    }
                     String objection = grounds.objection(reached);
                     if (!objection.isEmpty()) {
                         throw new IllegalStateException(objection);
@@ -113,11 +120,14 @@ final class Succession {
         long top = Math.max(reached.topRevision(), old == null ? 0 : old.topRevision());
         boolean isRecorded = old != null && old.generation().equals(ending);
         boolean isFirst = ending == null && !grounds.suspectsDeletedRecord(reached);
-        long ttl = Math.max(old == null ? 0 : old.ttlMillis(), isRecorded || isFirst ? 0 : TtlBounds.USUAL_MILLIS);
+        long ttl = grounds.provesNoHolder(reached)
+                ? 0
+                : Math.max(old == null ? 0 : old.ttlMillis(), isRecorded || isFirst ? 0 : TtlBounds.USUAL_MILLIS);
+        Optional<Report> original = originalOfCopy(reached);
         Generation next = isRecorded && ending != null && reached.meetsEveryMajority(ending)
                 ? new Generation(
                         ending.clusterId(), ending.number() + 1, ending.firstRevision(), ending.recoveryMillis())
-                : withLoss(ending, top, ttl);
+                : withLoss(original.isPresent() ? null : ending, top, ttl);
         ClusterRecord record = new ClusterRecord(
                 read.nextSerial(),
                 self.service(),
@@ -125,13 +135,45 @@ final class Succession {
                 0,
                 Math.max(ttl, TtlBounds.USUAL_MILLIS),
                 Math.max(top, next.firstRevision()),
-                List.of(heir.process()));
+                List.of(heir.process()),
+                false,
+                self.isOutsider());
         return store.replace(read, record).thenCompose(isWritten -> {
             if (!isWritten) {
                 throw overtaken();
             }
-            return tell(heir, ending, next, 0, outcome(ending, next));
+            original.ifPresent(this::partFrom);
+            if (self.isOutsider()) {
+                LOG.warn(
+                        "This instance begins the cluster, although it has never reached the one before. Until another instance joins it, it gives up the cluster and its data for any that starts and can't reach it.");
+            }
+            Generation before = original.isPresent() ? null : ending;
+            return tell(heir, before, next, 0, outcome(before, next));
         });
+    }
+
+    /** An instance that runs the record's cluster on another table, if none on this table has ever been in a cluster of that id. */
+    private Optional<Report> originalOfCopy(ReachedInstances reached) {
+        ClusterRecord record = read.record();
+        Predicate<Report> isOfRecord = report -> record != null
+                && report.generation() != null
+                && report.generation().clusterId() == record.generation().clusterId();
+        if (reached.withData().findAny().isPresent()
+                || reached.present().stream().anyMatch(isOfRecord)) {
+            return Optional.empty();
+        }
+        return reached.absent().values().stream()
+                .filter(Absence::usesOtherTable)
+                .flatMap(why -> Stream.ofNullable(why.ignored()))
+                .filter(isOfRecord)
+                .min(Comparator.comparing(Report::id));
+    }
+
+    private void partFrom(Report original) {
+        LOG.warn(
+                "This database is a copy: its table names {}, which runs on another database. So a cluster of its own begins here{}. Leave the table out of your dumps, because it leads to the original.",
+                original.endpoint(),
+                others.directory().orElseThrow().discardSecret() ? ", with a new secret" : "");
     }
 
     /** Without a record, the time of day keeps two generations from having the same number. */
@@ -193,6 +235,8 @@ final class Succession {
             begins = "A new cluster begins, with the id " + ClusterId.text(next.clusterId()) + ".";
         } else if (record != null && record.voters().isEmpty()) {
             begins = "The cluster begins again, after its last instance has stopped in an orderly way.";
+        } else if (next.recoveryMillis() == 0) {
+            begins = "The cluster begins again, after its only instance has died on this machine.";
         } else {
             begins = "The cluster goes on in a new epoch, without a majority of its old voters. Changes may be lost.";
         }

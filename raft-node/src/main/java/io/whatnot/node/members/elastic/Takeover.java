@@ -1,5 +1,6 @@
 package io.whatnot.node.members.elastic;
 
+import io.whatnot.core.embedded.FenceTime;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.node.members.elastic.seat.Generation;
 import java.time.Duration;
@@ -20,6 +21,21 @@ final class Takeover {
 
     /** With a record: how long an instance leaves the work to the one for which it has sealed. */
     private static final long YIELD_MILLIS = 1_500;
+
+    /** For each listed instance, so that they don't all take over at the same moment. */
+    private static final long SPREAD_MILLIS = 100;
+
+    /** Half of the voters go on after this time. Raft's own time-out has passed before. */
+    private static final long PASS_OVER_MILLIS = 2_000;
+
+    /** An instance that sees a cluster work for this time, and does not reach it, is an outsider. */
+    private static final long OUTSIDE_MILLIS = 10_000;
+
+    /** So much longer than others an outsider waits, so that a service that starts again comes first. */
+    private static final long OUTSIDER_WAIT_MILLIS = 20_000;
+
+    /** A takeover calls all instances. So the many without data leave it to those with data, for once to twice this time. */
+    private static final long DEFER_MILLIS = 5_000;
 
     /**
      * An operator is believed, unless an instance is seen to run with another secret, or without one. Any program may have
@@ -55,6 +71,7 @@ final class Takeover {
     private final @Nullable Records records;
     private final TimeGrounds byTime;
     private final FenceWatch watch;
+    private final KnownCopies copies;
     private final RandomGenerator random;
     /** When anybody last had a leader, or the record began a generation. */
     private long since;
@@ -63,6 +80,10 @@ final class Takeover {
     private long tooFewAt;
 
     private long consideredAt;
+    private @Nullable Long defersUntil;
+    /** How long the record must stand still. */
+    private long stillMillis;
+
     private @Nullable Generation recorded;
 
     Takeover(
@@ -78,13 +99,24 @@ final class Takeover {
         this.records = records;
         this.byTime = new TimeGrounds(loop, self, trustedAfter);
         this.watch = new FenceWatch(loop);
+        this.copies = new KnownCopies(loop);
         this.random = random;
         this.since = loop.now();
         this.tooFewAt = since;
         this.consideredAt = since;
     }
 
+    void heard(Report report) {
+        copies.heard(report);
+    }
+
+    /** When a wait for the record is over; {@link Long#MAX_VALUE} if there is none. */
+    long dueInMillis() {
+        return watch.millisUntil(stillMillis);
+    }
+
     void seesLeader() {
+        defersUntil = null;
         since = loop.now();
     }
 
@@ -106,6 +138,10 @@ final class Takeover {
         consideredAt = loop.now();
         watch.saw(read);
         ClusterRecord record = read.record();
+        stillMillis = record == null
+                ? FenceTime.firstStartMillis(self.fence().millis())
+                : Fence.withDrift(record.fenceMillis());
+        stillMillis += random.nextLong(1 + SPREAD_MILLIS * listed.size());
         if (record != null && heeds(record)) {
             return CompletableFuture.completedFuture("");
         }
@@ -122,22 +158,51 @@ final class Takeover {
         }
         ReachedInstances reached = ReachedInstances.of(self.report(), some);
         Grounds grounds = records == null ? byTime : byRecord(record, listed, reached);
+        if (record != null
+                && !record.isProvisional()
+                && others.directory().isPresent()
+                && watch.workingMillis() >= OUTSIDE_MILLIS
+                && reached.generation().isEmpty()) {
+            self.seesClusterFromOutside();
+        }
+        boolean losesNothing = record != null && reached.meetsEveryMajority(record.generation());
         return requireGrounds(grounds, record, reached)
-                .thenCompose(allowed -> survey(listed, grounds.concerned()))
+                .thenApply(allowed -> require(whoComesFirst(record, reached), reached))
+                .thenCompose(allowed -> survey(listed, grounds.concerned(), losesNothing))
                 .thenCompose(all -> requireGrounds(grounds, record, all))
                 .thenCompose(all -> succession(read, grounds).execute(all))
                 .thenApply(done -> "");
     }
 
+    /** Why this instance leaves a takeover to others for now; empty if it does not. */
+    private String whoComesFirst(@Nullable ClusterRecord record, ReachedInstances reached) {
+        if (self.replica() != Report.Replica.NONE) {
+            return "";
+        }
+        if (self.isOutsider()
+                && watch.stillMillis()
+                        < OUTSIDER_WAIT_MILLIS + (record == null ? self.fence().millis() : record.fenceMillis())) {
+            return "the cluster has stopped, but this instance has never reached it. It gives the others "
+                    + ReadableDuration.ofMillis(OUTSIDER_WAIT_MILLIS) + " to start again";
+        }
+        if (reached.withData().findAny().isEmpty()) {
+            return "";
+        }
+        defersUntil = defersUntil == null ? loop.now() + random.nextLong(DEFER_MILLIS, 2 * DEFER_MILLIS) : defersUntil;
+        return loop.now() - defersUntil < 0 ? "an instance with data is about to take over" : "";
+    }
+
     /** A record that was deleted or restored from a backup does not name the real voters, so the own fence stands for theirs. */
     private Grounds byRecord(@Nullable ClusterRecord record, Set<String> listed, ReachedInstances reached) {
         RecordedVoters voters =
-                new RecordedVoters(record, self.service(), listed, loop.now() - since >= CheckIns.SILENT_MILLIS);
+                new RecordedVoters(record, self.service(), listed, loop.now() - since >= PASS_OVER_MILLIS);
         long recorded = record == null ? 0 : record.fenceMillis();
         long fenceMillis = record == null || voters.areBehind(reached)
                 ? Math.max(recorded, self.fence().millis())
                 : recorded;
-        return fenceMillis == 0 ? new ProofGrounds(self, others, voters) : new FenceGrounds(voters, watch, fenceMillis);
+        return fenceMillis == 0
+                ? new ProofGrounds(self, others, voters)
+                : new FenceGrounds(voters, watch, fenceMillis, others);
     }
 
     /** Takes over on an operator's word. Completes with what was done. */
@@ -153,7 +218,7 @@ final class Takeover {
                                 + ". See what \"whatnot status\" says");
                     }
                     Grounds word = new OperatorsWord(listed);
-                    return survey(listed, new RecordedVoters(record, self.service(), listed, false).endpoints())
+                    return survey(listed, new RecordedVoters(record, self.service(), listed, false).endpoints(), false)
                             .thenApply(all -> require(word.objection(all), all))
                             .thenCompose(all -> succession(read, word).execute(all));
                 }));
@@ -176,7 +241,7 @@ final class Takeover {
                 && own.clusterId() != generation.clusterId()
                 && Generations.isNewer(generation, own)
                 && loop.now() - since >= LEADERLESS_MILLIS) {
-            self.drop("the record belongs to another cluster now");
+            self.dropForOtherCluster();
         }
         // It has missed its removal. Its old copy would bring back sessions, for which the next instance had to wait.
         if (self.replica() != Report.Replica.NONE
@@ -189,25 +254,29 @@ final class Takeover {
         return record.isForHeir(self.id()) && self.lead(self.id(), generation, 0);
     }
 
-    private CompletableFuture<ReachedInstances> survey(Set<String> listed, Set<String> concerned) {
+    /** @param losesNothing whether the takeover can do without those who are silent */
+    private CompletableFuture<ReachedInstances> survey(
+            Set<String> listed, Set<String> concerned, boolean losesNothing) {
         Set<String> endpoints = new TreeSet<>(listed);
         endpoints.addAll(concerned);
         endpoints.addAll(self.knownEndpoints());
         endpoints.remove(self.id().endpoint());
-        return others.ask(endpoints, report -> {}).thenApply(answers -> ReachedInstances.of(self.report(), answers));
+        return (losesNothing ? others.ask(endpoints, report -> {}) : others.askAfresh(endpoints))
+                .thenApply(answers -> ReachedInstances.of(self.report(), answers));
     }
 
     /** Fails with the reason to wait. */
     private CompletableFuture<ReachedInstances> requireGrounds(
             Grounds grounds, @Nullable ClusterRecord record, ReachedInstances reached) {
         return grounds.inquire(reached).thenApply(inquired -> {
+            String ofCopies = copies.objection(reached);
             String objection = grounds.objection(reached);
             if (!mayGetLeader(record, reached)) {
                 tooFewAt = loop.now();
             } else if (objection.isEmpty() && loop.now() - Math.max(since, tooFewAt) < LEADERLESS_MILLIS) {
                 objection = "the voters are electing a leader";
             }
-            return require(objection, reached);
+            return require(objection.isEmpty() ? ofCopies : objection, reached);
         });
     }
 

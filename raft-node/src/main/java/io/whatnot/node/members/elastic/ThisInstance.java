@@ -37,6 +37,8 @@ final class ThisInstance {
     private final Loop loop;
     private final Host host;
     private final Fence fence;
+    private final RoundTrips roundTrips;
+    private final SoleHolder soleHolder;
     private final Function<MemberId, Seat.Owner> owners;
     private final RandomGenerator random;
     private final String service;
@@ -59,6 +61,8 @@ final class ThisInstance {
     private long topRevision;
     private @Nullable LeaveTime leaving;
     private boolean isClosing;
+    private boolean isOutsider;
+    private boolean lacksRecord;
     private long failedAt;
     private String failure = "";
     private String whyNoSeat = "";
@@ -90,6 +94,8 @@ final class ThisInstance {
         this.loop = loop;
         this.host = host;
         this.fence = fence;
+        this.roundTrips = new RoundTrips(loop);
+        this.soleHolder = new SoleHolder(loop);
         this.owners = owners;
         this.random = random;
         this.service = service;
@@ -127,6 +133,24 @@ final class ThisInstance {
     @Nullable
     Generation generation() {
         return generation;
+    }
+
+    RoundTrips roundTrips() {
+        return roundTrips;
+    }
+
+    SoleHolder soleHolder() {
+        return soleHolder;
+    }
+
+    /** Whether it has seen a cluster renew the record, and has never been in touch with another instance. It may be somebody's laptop. */
+    boolean isOutsider() {
+        return isOutsider;
+    }
+
+    /** Whether it has been in one cluster with the instance of this report. */
+    boolean knows(Report other) {
+        return members.contains(other.id()) || (generation != null && generation.equals(other.generation()));
     }
 
     Report.Replica replica() {
@@ -223,13 +247,29 @@ final class ThisInstance {
                 leaving == null ? null : leaving.from(loop.now()),
                 !room.shortage().isEmpty(),
                 obstacle(),
-                session);
+                session,
+                roundTrips.slowestMillis(),
+                lacksRecord);
     }
 
     // ---- what it learns
 
     void identifiedAs(Platform.Identity known) {
         identity = known;
+    }
+
+    void seesClusterFromOutside() {
+        isOutsider |= generation == null;
+    }
+
+    /** Another instance has checked in, or has answered as the leader. */
+    void hasCompany() {
+        isOutsider = false;
+        soleHolder.ends();
+    }
+
+    void lacksRecord(boolean lacks) {
+        lacksRecord = lacks;
     }
 
     void notIdentified(String why) {
@@ -261,12 +301,15 @@ final class ThisInstance {
     void inTouchWith(Report leader) {
         Generation its = Objects.requireNonNull(leader.generation());
         if (generation != null && !generation.isGroupOf(its)) {
-            if (replica != Report.Replica.NONE) {
+            if (replica != Report.Replica.NONE && generation.clusterId() != its.clusterId()) {
+                dropForOtherCluster();
+            } else if (replica != Report.Replica.NONE) {
                 drop("the cluster has gone on without it, led by " + leader.endpoint());
             } else if (generation.clusterId() != its.clusterId()) {
                 drop("a new cluster has begun");
             }
         }
+        hasCompany();
         generation = its;
         contact = leader.id();
         leaders = leader.status();
@@ -362,6 +405,11 @@ final class ThisInstance {
             return false;
         }
         stopReplica();
+        if (replica == Report.Replica.NONE) {
+            soleHolder.begins(next);
+        } else {
+            soleHolder.ends();
+        }
         generation = next;
         replica = Report.Replica.RUNNING;
         contact = null;
@@ -379,6 +427,13 @@ final class ThisInstance {
         giveUpSeat();
         id = next;
         tryToOpen();
+    }
+
+    /** The newer of two clusters has the higher tokens, so it must win, whatever data it has. */
+    void dropForOtherCluster() {
+        LOG.error(
+                "Another cluster has taken the place of this instance's, whose data is lost. Both may have granted the same lock. Was the cluster's record deleted or restored while the leader could not write it, or does the list leave out instances?");
+        drop("another cluster has begun");
     }
 
     void failed(String why) {

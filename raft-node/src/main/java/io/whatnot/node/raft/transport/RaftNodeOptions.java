@@ -6,6 +6,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.whatnot.node.net.LogLoop;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** JRaft's node options, plus the options of Whatnot's transport. */
@@ -18,6 +19,7 @@ public final class RaftNodeOptions extends NodeOptions {
     private @Nullable FirstReleaseGuard guard;
     private @Nullable LogLoop loop;
     private LongSupplier clusterId = () -> 0;
+    private UnaryOperator<String> redirection = UnaryOperator.identity();
     private BooleanSupplier readyToLead = () -> true;
     private BooleanSupplier silent = () -> false;
     private ChannelCredentials credentials = InsecureChannelCredentials.create();
@@ -102,6 +104,16 @@ public final class RaftNodeOptions extends NodeOptions {
     public RaftNodeOptions withClusterId(LongSupplier clusterId) {
         this.clusterId = clusterId;
         return this;
+    }
+
+    /** Tells where to connect for the endpoint of another node. */
+    public RaftNodeOptions withRedirection(UnaryOperator<String> endpoints) {
+        this.redirection = endpoints;
+        return this;
+    }
+
+    String redirect(String endpoint) {
+        return redirection.apply(endpoint);
     }
 
     long clusterId() {

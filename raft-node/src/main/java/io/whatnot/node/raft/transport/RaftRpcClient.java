@@ -81,7 +81,8 @@ public final class RaftRpcClient implements RpcClient {
 
     @Override
     public void closeConnection(Endpoint endpoint) {
-        streams.end(SnapshotSources.endpoint(endpoint));
+        String named = SnapshotSources.endpoint(endpoint);
+        streams.end(options == null ? named : options.redirect(named));
     }
 
     @Override
@@ -141,7 +142,7 @@ public final class RaftRpcClient implements RpcClient {
         if (notices != null && message instanceof AppendEntriesRequest append && append.getEntriesCount() > 0) {
             answer = noting(notices, to, append, answer);
         }
-        RaftStream stream = streams.to(to, lane, mine);
+        RaftStream stream = streams.to(mine.redirect(to), lane, mine);
         if (message instanceof InstallSnapshotRequest) {
             sendAfterPing(stream, message, answer, mine.getRpcDefaultTimeout(), timeoutMs);
         } else {
@@ -189,7 +190,7 @@ public final class RaftRpcClient implements RpcClient {
     private void notice(String to, AppendEntriesRequest notice) {
         if (!stopped) {
             RaftNodeOptions mine = Objects.requireNonNull(options);
-            RaftStream stream = streams.to(to, RaftStream.LOG_LANE, mine);
+            RaftStream stream = streams.to(mine.redirect(to), RaftStream.LOG_LANE, mine);
             send(stream, notice, (result, failure) -> {}, mine.getRpcDefaultTimeout());
         }
     }

@@ -37,11 +37,11 @@ class FenceTest {
     }
 
     @Test
-    void theFirstInstanceDoesNotWaitAndNeitherDoesTheNextAfterAnOrderlyEnd() {
+    void theFirstInstanceWaitsForTwoRenewalsAndTheNextAfterAnOrderlyEndForNothing() {
         World world = World.ofDatabase(1);
         world.hasHolders = false;
         SimulatedInstance first = world.start();
-        assertThat(world.settle()).isLessThan(2_000);
+        assertThat(world.settle()).isBetween(8_000L, 9_000L);
         first.stop();
         world.passUntil(() -> first.hasEnded);
 
@@ -294,5 +294,61 @@ class FenceTest {
 
         assertThat(world.passUntil(stranger.seat::serves)).isGreaterThan(20_000);
         assertThat(world.store.record().generation().recoveryMillis()).isEqualTo(TtlBounds.USUAL_MILLIS);
+    }
+
+    @Test
+    void anEmptiedTableLetsNoNewcomerBeginASecondCluster() {
+        World world = with(2);
+        Generation before = world.generation();
+        for (int offset = 0; offset < 5_000; offset += 700) {
+            world.pass(offset);
+            world.table.empty();
+            SimulatedInstance newcomer = world.start();
+            world.settle();
+            newcomer.stop();
+            world.settle();
+        }
+        assertThat(world.generation()).isEqualTo(before);
+    }
+
+    @Test
+    void neitherDoesATableThatIsEmptiedAllTheTime() {
+        World world = with(1);
+        Generation before = world.generation();
+        SimulatedInstance stranger = world.start();
+        stranger.side = 1;
+        for (int round = 0; round < 600; round++) {
+            world.table.empty();
+            world.pass(100);
+        }
+
+        assertThat(stranger.isReady()).isFalse();
+        assertThat(world.generation()).isEqualTo(before);
+    }
+
+    /** A session with the default ttl outlasts two thirds of 10 s. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void oneOfTwoGoesOnBeforeItsSessionEndsIfTheOthersMachineIsSilent(boolean isLeader) {
+        for (long seed = 1; seed <= 10; seed++) {
+            World world = World.ofDatabase(seed).settledWith(2);
+            world.pass(2_000 + 100 * seed);
+            (isLeader ? world.leader().orElseThrow() : aFollower(world)).pause(60_000);
+            world.pass(20_000);
+
+            assertThat(world.isServing()).isTrue();
+            assertThat(world.longestStallMillis).isLessThan(5_500);
+            assertThat(world.losses).isZero();
+        }
+    }
+
+    @Test
+    void aLeaderDoesNotHandOverToVotersThatLackTheRecordToo() {
+        World world = with(3);
+        long term = world.store.record().term();
+        world.isPlatformUp = false;
+        world.pass(60_000);
+
+        assertThat(world.leader().orElseThrow().seat.status().term()).isEqualTo(term);
     }
 }

@@ -165,8 +165,9 @@ class LeavingTest {
         world.settle();
         var id = next.seat.id;
         next.pause(6_000);
+        world.pass(2_000); // or the leader would count on its vote, and lose the lead
         third.leave();
-        world.passUntil(() -> !world.membership().members().contains(id));
+        world.passUntil(() -> world.isServing() && !world.membership().members().contains(id));
         world.passUntil(() -> world.membership().voters().contains(next.seat.id));
 
         assertThat(next.seat.id).isEqualTo(id);

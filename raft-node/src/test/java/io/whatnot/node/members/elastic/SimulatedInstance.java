@@ -10,6 +10,7 @@ import io.whatnot.core.wire.StreamFailure.Reason;
 import io.whatnot.node.members.elastic.seat.Host;
 import io.whatnot.node.members.elastic.seat.InstanceCalls;
 import io.whatnot.node.members.elastic.seat.MemberId;
+import io.whatnot.node.members.elastic.seat.PeerPorts;
 import io.whatnot.node.members.elastic.seat.Room;
 import io.whatnot.node.members.elastic.seat.Seat;
 import io.whatnot.node.raft.v1.ElasticMessages.InstanceRequest;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -30,6 +32,10 @@ import java.util.stream.Stream;
 final class SimulatedInstance implements Host, InstanceCalls, Platform, Scheduler {
     final String endpoint;
     final String sandbox;
+    /** Its cluster is another, so the world does not check its commits. */
+    final boolean isOnCopy;
+
+    private final PeerPorts peerPorts = new PeerPorts();
     private final String process;
     private final World world;
     private final String service;
@@ -44,6 +50,11 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
     boolean hasEnded;
     boolean hasOtherSecret;
     boolean isCutOff;
+    /** As release 565fbcc1 does. */
+    boolean ignoresIntroductions;
+    /** Its requests to other instances get lost, while Raft works. */
+    boolean isMute;
+
     boolean reachesPlatform = true;
     Room room = Room.AMPLE;
     int exhaustions;
@@ -62,7 +73,8 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
         this.process = Long.toString(world.random.nextLong());
         Loop loop = new Loop(this, call -> schedule(world.random.nextInt(50), call), world::timeOfDay);
         this.fence = world.fence;
-        Platform platform = world.directory == null ? this : new SimulatedDirectory(this, world.directory);
+        Platform platform = world.directory == null ? this : new SimulatedDirectory(this, world.table);
+        this.isOnCopy = world.table != null && world.table.store != world.store;
         this.participant = new Participant(loop, "shop", endpoint, platform, this, levelMax, 0, world.random);
         participant.vitals().watchClient(() -> isCutOff);
     }
@@ -186,6 +198,11 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
     public void close() {}
 
     @Override
+    public PeerPorts peerPorts() {
+        return peerPorts;
+    }
+
+    @Override
     public void answerWith(Function<InstanceRequest, CompletableFuture<InstanceResponse>> answering) {
         handler = answering;
     }
@@ -194,7 +211,9 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
     public CompletableFuture<InstanceResponse> call(String to, InstanceRequest request, long timeoutMillis) {
         CompletableFuture<InstanceResponse> answer = new CompletableFuture<>();
         Timer limit = schedule(timeoutMillis, () -> answer.completeExceptionally(new IOException("no answer in time")));
-        world.clock.schedule(world.delay(), () -> {
+        world.messages++;
+        world.connections.add(endpoint + " " + to);
+        world.clock.schedule(world.delay() + world.answerMillis / 2, () -> {
             SimulatedInstance other = world.at(to);
             if (other != null && other.hasOtherSecret != hasOtherSecret) {
                 schedule(0, () -> answer.completeExceptionally(failure(Reason.OTHER_SECRET, "its secret differs")));
@@ -205,17 +224,25 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
                                 failure(Reason.TLS_DIFFERS, "no TLS; check WHATNOT_SECRET")));
             } else if (other == null) {
                 schedule(0, () -> answer.completeExceptionally(failure(Reason.NOBODY_LISTENS, "connection refused")));
-            } else if (other.side == side) {
-                other.handler.apply(request).whenComplete((response, failure) -> {
-                    if (failure == null) {
-                        schedule(world.delay(), () -> {
-                            limit.cancel();
-                            answer.complete(response);
+            } else if (other.side == side && !isMute) {
+                other.handler
+                        .apply(
+                                other.ignoresIntroductions
+                                        ? request.toBuilder()
+                                                .clearIntroduction()
+                                                .build()
+                                        : request)
+                        .whenComplete((response, failure) -> {
+                            if (failure == null) {
+                                schedule(world.delay() + world.answerMillis / 2, () -> {
+                                    limit.cancel();
+                                    answer.complete(response);
+                                });
+                            } else if (!other.isStopping
+                                    && !(failure.getCause() instanceof RejectedExecutionException)) {
+                                world.note(failure);
+                            }
                         });
-                    } else if (!other.isStopping) {
-                        world.note(failure);
-                    }
-                });
             }
         });
         return answer;
@@ -284,6 +311,10 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
     @Override
     public Fate fateOf(Identity identity) throws IOException {
         requirePlatform();
+        return provenFateOf(identity);
+    }
+
+    Fate provenFateOf(Identity identity) {
         boolean hasEndedForEver = world.running().noneMatch(other -> other.process.equals(identity.evidence()));
         return world.kind == World.Kind.RECORD && world.proves && (hasEndedForEver || world.lies)
                 ? Fate.ended("it is gone")

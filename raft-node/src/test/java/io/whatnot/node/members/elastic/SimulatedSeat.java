@@ -190,6 +190,14 @@ final class SimulatedSeat implements Seat {
         return change;
     }
 
+    @Override
+    public Set<MemberId> acknowledgingVoters() {
+        return reached()
+                .map(seat -> seat.id)
+                .filter(log.membership.voters()::contains)
+                .collect(Collectors.toSet());
+    }
+
     private boolean canReach(Entry end) {
         return end.index - log.index <= instance.entriesPerRound;
     }
@@ -293,7 +301,7 @@ final class SimulatedSeat implements Seat {
         if (isMajority(
                 members.stream().filter(member -> member.log.index == log.index).toList())) {
             committed = log;
-            if (!isFenced()) {
+            if (!isFenced() && !instance.isOnCopy) {
                 world.committed(log);
             }
             finishChange();

@@ -23,6 +23,10 @@ final class SimulatedStore {
         return history.get(history.size() - 1);
     }
 
+    long version() {
+        return current().isEmpty() ? 0 : history.size();
+    }
+
     ClusterRecord record() {
         try {
             return ClusterRecord.parse(current().orElseThrow().text());

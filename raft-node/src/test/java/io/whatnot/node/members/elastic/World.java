@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -69,6 +68,16 @@ final class World {
 
     /** The list, if the instances keep it themselves; otherwise null. */
     Set<String> directory;
+
+    /** The database of the instances that start from now on; null without a directory. */
+    SimulatedTable table;
+
+    /** The requests between instances, and the pairs of instances that have had any. */
+    int messages;
+
+    final Set<String> connections = new HashSet<>();
+    /** Each answer of an instance takes so much longer. Raft is not slowed. */
+    long answerMillis;
 
     int platformCalls;
 
@@ -126,7 +135,8 @@ final class World {
     static World ofDatabase(long seed) {
         World world = new World(Kind.RECORD, seed);
         world.fence = Duration.ofSeconds(20);
-        world.directory = new TreeSet<>();
+        world.table = new SimulatedTable(world.store);
+        world.directory = world.table.rows.keySet();
         world.proves = false;
         return world;
     }

@@ -9,21 +9,30 @@ import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.NodeStatus;
+import io.whatnot.client.Peers;
 import io.whatnot.client.Put;
 import io.whatnot.client.Tls;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.Token;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.wire.Endpoints;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Instances in this process that find each other in a database. */
 @Timeout(300)
@@ -56,11 +65,17 @@ final class DatabaseClusterTest {
     }
 
     private Instance start(DatabaseLink link) {
-        NamespaceManager manager = NamespaceManager.builder()
+        return start(link, UnaryOperator.identity(), builder -> {});
+    }
+
+    private Instance start(
+            DatabaseLink link, UnaryOperator<Peers.Jdbc> peers, Consumer<NamespaceManager.Builder> options) {
+        NamespaceManager.Builder builder = NamespaceManager.builder()
                 .cluster("shop")
                 .requestTimeout(requestTimeout)
-                .withPeers(database.peers(link.source).fenceAfter(fence))
-                .build();
+                .withPeers(peers.apply(database.peers(link.source).fenceAfter(fence)));
+        options.accept(builder);
+        NamespaceManager manager = builder.build();
         Instance instance = new Instance(manager, link);
         running.add(instance);
         return instance;
@@ -234,5 +249,59 @@ final class DatabaseClusterTest {
                 .doesNotHaveDuplicates()
                 .contains(1L, 20L);
         assertThat(listed()).hasSize(20);
+    }
+
+    @Test
+    @Tag("slow")
+    void aCopyOfTheTableGetsAClusterAndASecretOfItsOwn() throws Exception {
+        fence = Duration.ofSeconds(10);
+        Instance production = start();
+        count(production);
+        database.run(
+                "create table TABLE_copy (cluster_name varchar(63), name varchar(300), version bigint, content text, primary key (cluster_name, name))");
+        database.run("insert into TABLE_copy select * from TABLE");
+
+        Supplier<Instance> staging = () ->
+                start(new DatabaseLink(database.pool()), peers -> peers.table(database.table + "_copy"), builder -> {});
+        assertThat(count(staging.get())).isEqualTo(1);
+        assertThat(count(staging.get())).isEqualTo(2);
+        assertThat(count(production)).isEqualTo(2);
+        assertThat(database.column("name", "content in (select content from " + database.table + "_copy)"))
+                .doesNotContain("secret");
+    }
+
+    @Test
+    @Tag("slow")
+    void anInstanceThatStartsOnAnEmptiedTableJoinsTheRunningCluster() throws Exception {
+        count(start());
+        database.run("delete from TABLE");
+
+        assertThat(count(start())).isEqualTo(2);
+    }
+
+    /** The second instance needs a snapshot, and the last two elect a leader without the database. */
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.1", "[::1]"})
+    @Tag("slow")
+    void instancesWorkWithAnyTwoPorts(String host) throws Exception {
+        fence = Duration.ofMinutes(10);
+        for (int i = 1; i <= 3; i++) {
+            List<String> free = FreePorts.endpoints(host, 2).stream()
+                    .sorted(Comparator.comparing(Endpoints::port))
+                    .toList();
+            String address = free.get(1) + "/" + Endpoints.port(free.get(0));
+            Instance instance = start(
+                    new DatabaseLink(database.pool()),
+                    UnaryOperator.identity(),
+                    builder -> builder.withAddress(address).withNodeSetting("raft.snapshotEntries", "100"));
+            await().atMost(PATIENCE).until(() -> instance.manager.readiness().isReady());
+            for (int write = 0; write < 100; write++) {
+                count(instance);
+            }
+        }
+        running.forEach(instance -> instance.link.isCut = true);
+        running.remove(0).manager.close();
+
+        assertThat(count(running.get(1))).isEqualTo(301);
     }
 }

@@ -3,6 +3,7 @@ package io.whatnot.node.database;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,6 +19,16 @@ final class DatabaseLink {
     /** The real connection that was given out last. */
     volatile @Nullable Connection latest;
 
+    /** Sees each statement before it is prepared, and may change it, block or throw. */
+    volatile Interceptor interceptor = (connection, sql) -> sql;
+
+    /** Replaces the name of the database's product. */
+    volatile @Nullable String product;
+
+    interface Interceptor {
+        String before(Connection connection, String sql) throws SQLException, InterruptedException;
+    }
+
     DatabaseLink(DataSource real) {
         this.source = watched(DataSource.class, real);
     }
@@ -31,6 +42,12 @@ final class DatabaseLink {
                     }
                     statements.addAndGet(name.equals("prepareStatement") ? 1 : 0);
                     connections.addAndGet(name.equals("close") ? -1 : 0);
+                    if (name.equals("prepareStatement")) {
+                        arguments[0] = interceptor.before((Connection) real, (String) arguments[0]);
+                    }
+                    if (name.equals("getDatabaseProductName") && product != null) {
+                        return product;
+                    }
                     try {
                         Object result = method.invoke(real, arguments);
                         if (result instanceof Connection connection) {
@@ -38,7 +55,7 @@ final class DatabaseLink {
                             connections.incrementAndGet();
                             return watched(Connection.class, connection);
                         }
-                        return result;
+                        return result instanceof DatabaseMetaData data ? watched(DatabaseMetaData.class, data) : result;
                     } catch (InvocationTargetException e) {
                         throw e.getCause();
                     }

@@ -8,14 +8,10 @@ import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.DriverDataSource;
 import io.whatnot.client.Peers;
 import io.whatnot.client.internal.peers.JdbcDirectory;
-import io.whatnot.client.internal.peers.JdbcPeers;
 import io.whatnot.core.platform.Platform.RecordStore;
-import io.whatnot.core.wire.ClusterSecret;
-import io.whatnot.core.wire.CurrentSecret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -25,58 +21,18 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an instance does in its table, without a cluster. */
-@Timeout(120)
 @SuppressWarnings("try") // some connections are only held
-final class PeerTableTest {
-    private static final String OWN = "127.0.0.1:7400";
-
-    private final TestDatabase database;
-    private final List<JdbcDirectory> opened = new CopyOnWriteArrayList<>();
-
-    PeerTableTest() throws SQLException {
-        database = new TestDatabase();
-    }
-
-    @AfterEach
-    void close() throws SQLException {
-        opened.forEach(JdbcDirectory::close);
-        database.close();
-    }
-
-    private JdbcDirectory open(DataSource source, String cluster, String endpoint) {
-        JdbcDirectory directory = ((JdbcPeers) database.peers(source))
-                .open(
-                        cluster,
-                        endpoint,
-                        new CurrentSecret(ClusterSecret.create(cluster)),
-                        task -> new Thread(task).start(),
-                        new SecureRandom());
-        opened.add(directory);
-        return directory;
-    }
-
-    private JdbcDirectory open(DataSource source) {
-        return open(source, "shop", OWN);
-    }
-
-    private static RecordStore recordOf(JdbcDirectory directory) {
-        return directory.recordOf("shop").orElseThrow();
-    }
-
+final class PeerTableTest extends Directories {
     private interface Call<T> {
         T by(JdbcDirectory directory) throws IOException;
     }
@@ -125,12 +81,7 @@ final class PeerTableTest {
 
     @Test
     void theTableOfTheManualWorksForAUserWhoMayNotCreateOne() throws Exception {
-        String user = "u" + database.table;
-        database.run(
-                switch (database.kind) {
-                    case H2, POSTGRESQL -> "create user " + user + " password '" + TestDatabase.PASSWORD + "'";
-                    case MYSQL -> "create user " + user + " identified by '" + TestDatabase.PASSWORD + "'";
-                });
+        String user = database.createUser();
         if (database.kind == TestDatabase.Kind.MYSQL) {
             database.run("grant select, insert, update, delete on * to " + user);
         }
@@ -333,6 +284,9 @@ final class PeerTableTest {
         directory.endpoints();
         List<String> secret = database.column("content", "name = 'secret'");
         database.run("drop table TABLE");
+        assertThatThrownBy(directory::endpoints).hasMessageContaining("Unless a restore brings it back");
+        assertThatThrownBy(() -> database.run("select * from TABLE")).isInstanceOf(SQLException.class);
+        skip(Duration.ofSeconds(8));
         directory.endpoints();
         database.run("insert into TABLE values ('shop', 'a note; drop table', 1, '')");
 
@@ -353,5 +307,48 @@ final class PeerTableTest {
         assertThatThrownBy(() -> peers.host("127.0.0.1:7400")).hasMessageContaining("without a port");
         assertThatThrownBy(() -> peers.fenceAfter(Duration.ofSeconds(1))).hasMessageContaining("from 5 seconds");
         assertThat(peers.table(" app.peers\n").host("::1")).hasToString("the instances in the table app.peers");
+    }
+
+    @Test
+    void onlyTheLatestNonceOfAnInstanceIsFound() throws Exception {
+        JdbcDirectory newcomer = open(database.pool(), "shop", "127.0.0.1:7402");
+        JdbcDirectory leader = open(database.pool());
+        assertThat(newcomer.enter(-12, false).wasMissing()).isTrue();
+        assertThat(newcomer.enter(-123, true).wasMissing()).isFalse();
+
+        assertThat(leader.hasNonce("127.0.0.1:7402", -123)).isTrue();
+        assertThat(leader.hasNonce("127.0.0.1:7402", -12)).isFalse();
+        assertThat(leader.hasNonce(OWN, -123)).isFalse();
+        assertThat(leader.enter(1, false).entries())
+                .hasEntrySatisfying(
+                        "127.0.0.1:7402",
+                        entry -> assertThat(entry.isOutsider()).isTrue());
+    }
+
+    /** In the order of each database's own tool. Only PostgreSQL's adds the key last. */
+    @Test
+    void aRestoreSucceedsWhileAnInstanceKeepsTrying() throws Exception {
+        JdbcDirectory directory = open(database.pool());
+        directory.endpoints();
+        recordOf(directory).create("dumped");
+        database.run("create table TABLE_copy as select * from TABLE");
+        String create = "create table TABLE (cluster_name varchar(63), name varchar(300), version bigint, content text";
+        String key = "primary key (cluster_name, name)";
+
+        database.run("drop table TABLE");
+        assertThatThrownBy(directory::endpoints).isInstanceOf(IOException.class);
+        if (database.kind == TestDatabase.Kind.POSTGRESQL) {
+            database.run(create + ")");
+            assertThatThrownBy(directory::endpoints).hasMessageContaining("being restored");
+            assertThatThrownBy(() -> recordOf(directory).create("new")).hasMessageContaining("being restored");
+            database.run("insert into TABLE select * from TABLE_copy");
+            directory.endpoints();
+            database.run("alter table TABLE add " + key);
+        } else {
+            database.run(create + ", " + key + ")");
+            database.run("insert into TABLE select * from TABLE_copy");
+        }
+        assertThat(directory.endpoints()).containsExactly(OWN);
+        assertThat(database.column("name", "1 = 1")).containsExactlyInAnyOrder("record", "secret", OWN);
     }
 }

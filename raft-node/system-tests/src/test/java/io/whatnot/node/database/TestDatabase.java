@@ -55,6 +55,13 @@ final class TestDatabase implements AutoCloseable {
         return Peers.jdbc(source).table(table).host("127.0.0.1");
     }
 
+    /** Returns the name of a user without rights. */
+    String createUser() throws SQLException {
+        String user = "u" + table;
+        run("create user " + user + (kind == Kind.MYSQL ? " identified by '" : " password '") + PASSWORD + "'");
+        return user;
+    }
+
     /** TABLE stands for the table. */
     void run(String sql) throws SQLException {
         try (Statement statement = own.createStatement()) {
@@ -78,6 +85,7 @@ final class TestDatabase implements AutoCloseable {
         pools.forEach(HikariDataSource::close);
         try (own) {
             run("drop table if exists TABLE");
+            run("drop table if exists TABLE_copy");
         }
     }
 }

@@ -58,8 +58,10 @@ public final class ElasticHost implements Host {
         Memory heap = new Memory(Runtime.getRuntime().maxMemory(), options.logBytesMax(), 0);
         this.room = new RoomGauge(folder, heap.stateBytesMax());
         this.port = new RaftPort(cluster + SUFFIX, listen, transport, false);
+        PeerPorts peerPorts = new PeerPorts();
+        port.redirect(peerPorts::redirect);
         this.client = port.newClient(endpoint + " (instance)");
-        this.calls = new PortCalls(client);
+        this.calls = new PortCalls(client, peerPorts);
         port.server().registerProcessor(calls);
         try {
             port.listen(PORT_REMEDY);

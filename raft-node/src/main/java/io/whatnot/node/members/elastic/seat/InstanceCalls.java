@@ -15,4 +15,7 @@ public interface InstanceCalls {
 
     /** Sets the handler of the other instances' requests. It must not block. */
     void answerWith(Function<InstanceRequest, CompletableFuture<InstanceResponse>> handler);
+
+    /** Where these calls, and those of Raft, go. */
+    PeerPorts peerPorts();
 }

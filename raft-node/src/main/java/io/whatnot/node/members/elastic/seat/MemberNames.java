@@ -31,7 +31,7 @@ final class MemberNames {
                 parse(configuration.voters()), parse(configuration.old()), parse(configuration.learners()));
     }
 
-    private static Set<MemberId> parse(List<String> names) {
+    static Set<MemberId> parse(List<String> names) {
         return names.stream().map(MemberNames::parse).collect(Collectors.toSet());
     }
 

@@ -27,10 +27,17 @@ final class PortCalls implements InstanceCalls, RpcProcessor<InstanceRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(PortCalls.class);
 
     private final RaftRpcClient client;
+    private final PeerPorts peerPorts;
     private volatile @Nullable Function<InstanceRequest, CompletableFuture<InstanceResponse>> handler;
 
-    PortCalls(RaftRpcClient client) {
+    PortCalls(RaftRpcClient client, PeerPorts peerPorts) {
         this.client = client;
+        this.peerPorts = peerPorts;
+    }
+
+    @Override
+    public PeerPorts peerPorts() {
+        return peerPorts;
     }
 
     @Override

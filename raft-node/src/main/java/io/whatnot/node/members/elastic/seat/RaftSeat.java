@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -217,6 +218,16 @@ final class RaftSeat implements Seat {
     private @Nullable Node node() {
         Replica replica = log.replica();
         return replica == null ? null : replica.node();
+    }
+
+    @Override
+    public Set<MemberId> acknowledgingVoters() {
+        Node running = node();
+        try {
+            return running == null ? Set.of() : MemberNames.parse(MemberNames.of(running.listAlivePeers()));
+        } catch (IllegalStateException steppedDown) {
+            return Set.of();
+        }
     }
 
     @Override

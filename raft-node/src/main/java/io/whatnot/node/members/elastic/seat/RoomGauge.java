@@ -2,6 +2,7 @@ package io.whatnot.node.members.elastic.seat;
 
 import io.whatnot.node.raft.HeapGauge;
 import java.io.File;
+import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
@@ -9,6 +10,7 @@ import java.lang.management.MemoryUsage;
 import java.lang.ref.SoftReference;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Measures what an application's process and its temporary folder have left. It never asks for a collection. */
 final class RoomGauge {
@@ -25,12 +27,22 @@ final class RoomGauge {
             .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
             .toList();
 
+    /** Those that count full collections. G1's young ones also name the old pool, and some collectors count their pauses separately. */
+    private static final List<GarbageCollectorMXBean> FULL_COLLECTORS =
+            ManagementFactory.getGarbageCollectorMXBeans().stream()
+                    .filter(collector -> !collector.getName().matches(".*(Young|Minor|Pauses|Concurrent GC).*"))
+                    .filter(collector -> OLD_POOLS.stream()
+                            .anyMatch(pool ->
+                                    List.of(collector.getMemoryPoolNames()).contains(pool.getName())))
+                    .toList();
+
     private final File folder;
     private final long stateBytesMax;
 
     /** The JVM clears it before it throws an {@link OutOfMemoryError}, and otherwise keeps it while it is in use. */
     private SoftReference<Object> canary = new SoftReference<>(new Object());
 
+    private long collections = fullCollections();
     private int exhaustions;
     private int shortReadings;
 
@@ -57,22 +69,41 @@ final class RoomGauge {
 
     /** See {@link Host#exhaustions}. */
     int exhaustions() {
+        long before = collections;
+        long now = fullCollections(); // first, so that the next look counts a collection that follows
         if (canary.get() == null) {
-            exhaustions += wasEverFull() ? 1 : 0;
+            exhaustions += wasFull(before) ? 1 : 0;
             canary = new SoftReference<>(new Object());
         }
+        collections = now;
         return exhaustions;
     }
 
-    /** Two collections in a row after a long calm can clear the canary too. */
-    private static boolean wasEverFull() {
-        for (MemoryPoolMXBean pool : OLD_POOLS) { // no stream, whose classes might fail to load just now, and for good
-            MemoryUsage peak = pool.getPeakUsage();
-            if (peak != null && peak.getUsed() >= peak.getMax() / 100 * RELIEVED_PERCENT) {
+    /**
+     * An ordinary collection can clear the canary too, and the old pool is usually full before one. But the collection before an
+     * error leaves it full. Only if another has followed, the peak must stand in for that. This uses no streams, whose classes might
+     * fail to load just now, and for good.
+     */
+    private static boolean wasFull(long collectionsBefore) {
+        for (MemoryPoolMXBean pool : OLD_POOLS) {
+            if (isFull(pool.getCollectionUsage())
+                    || (fullCollections() - collectionsBefore > 1 && isFull(pool.getPeakUsage()))) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static boolean isFull(@Nullable MemoryUsage usage) {
+        return usage != null && usage.getUsed() >= usage.getMax() / 100 * RELIEVED_PERCENT;
+    }
+
+    private static long fullCollections() {
+        long count = 0;
+        for (GarbageCollectorMXBean collector : FULL_COLLECTORS) {
+            count += collector.getCollectionCount();
+        }
+        return count;
     }
 
     Room of(int heapPercent, long freeDiskBytes) {

@@ -3,6 +3,7 @@ package io.whatnot.node.members.elastic.seat;
 import io.whatnot.core.engine.base.RecordKeeper;
 import io.whatnot.core.engine.base.ReplicatedLog.SessionKey;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,9 @@ public interface Seat extends AutoCloseable {
      * the lead. A new voter must not be a learner. If it does not catch up, the change fails within a few seconds.
      */
     CompletableFuture<Void> change(Change change, MemberId member);
+
+    /** The voters that have lately answered this leader's entries or heartbeats; empty if it does not lead. */
+    Set<MemberId> acknowledgingVoters();
 
     /** Lets that voter lead. Waits until it does, or has failed to. */
     boolean handOver(MemberId successor);

@@ -1,13 +1,7 @@
 package io.whatnot.node.members.elastic.model;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.Queue;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,9 +44,6 @@ record FenceModel(int fenceOfA, int fenceOfB, @Nullable Rule without) {
         /** The new generation grants nothing for the ttl of a session. */
         RECOVERY
     }
-
-    /** A broken promise, and the shortest way there. */
-    record Violation(String promise, List<String> steps) {}
 
     static final String ONE_SERVES = "no leader serves after a takeover";
     static final String ONE_HOLDER = "no client counts on a lease when the new generation grants it";
@@ -98,80 +89,23 @@ record FenceModel(int fenceOfA, int fenceOfB, @Nullable Rule without) {
     private static final int A = 0;
     private static final int B = 1;
 
-    /** Equal if the variables are. */
-    private static final class State {
-        final byte[] values;
-        final @Nullable State before;
-        final String step;
-
-        State(byte[] values, @Nullable State before, String step) {
-            this.values = values;
-            this.before = before;
-            this.step = step;
-        }
-
-        int get(int variable) {
-            return values[variable];
-        }
-
-        State next(String by) {
-            return new State(values.clone(), this, by);
-        }
-
-        State with(int variable, int value) {
-            values[variable] = (byte) value;
-            return this;
-        }
-
-        State clear(int... variables) {
-            Arrays.stream(variables).forEach(variable -> values[variable] = 0);
-            return this;
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof State state && Arrays.equals(values, state.values);
-        }
-
-        @Override
-        public int hashCode() {
-            return Arrays.hashCode(values);
-        }
-    }
-
-    /** What a search has found. */
-    record Result(int states, boolean hasGranted, Optional<Violation> violation) {}
-
     /** Visits all states, breadth first. A leads at the start, and has just written version 1. */
-    Result explore() {
+    State.Result explore() {
         State start = new State(new byte[VARIABLES], null, "")
                 .with(VERSION, 1)
                 .with(RECORDED_FENCE, fenceOfBoth())
                 .with(AGE_OF_B, ageMax());
-        Set<State> seen = new HashSet<>(Set.of(start));
-        Queue<State> queue = new ArrayDeque<>(seen);
-        boolean hasGranted = false;
-        while (!queue.isEmpty()) {
-            State state = queue.remove();
-            boolean grants = state.get(TAKEOVER) > (has(Rule.RECOVERY) ? TTL : 0);
-            hasGranted |= grants;
-            String broken = state.get(TAKEOVER) > 0 && serves(state)
-                    ? ONE_SERVES
-                    : grants && state.get(LEASE_LEFT) > 0 ? ONE_HOLDER : null;
-            if (broken != null) {
-                return new Result(seen.size(), hasGranted, Optional.of(new Violation(broken, wayTo(state))));
-            }
-            steps(state).stream().filter(seen::add).forEach(queue::add);
-        }
-        return new Result(seen.size(), hasGranted, Optional.empty());
+        return start.explore(this::steps, this::grants, this::broken);
     }
 
-    private static List<String> wayTo(State last) {
-        List<String> steps = new ArrayList<>();
-        for (State each = last; each.before != null; each = each.before) {
-            steps.add(0, each.step);
-        }
-        return steps;
+    private boolean grants(State state) {
+        return state.get(TAKEOVER) > (has(Rule.RECOVERY) ? TTL : 0);
+    }
+
+    private @Nullable String broken(State state) {
+        return state.get(TAKEOVER) > 0 && serves(state)
+                ? ONE_SERVES
+                : grants(state) && state.get(LEASE_LEFT) > 0 ? ONE_HOLDER : null;
     }
 
     private boolean has(Rule rule) {

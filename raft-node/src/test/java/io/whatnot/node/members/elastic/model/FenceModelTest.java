@@ -3,15 +3,15 @@ package io.whatnot.node.members.elastic.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.node.members.elastic.model.FenceModel.Rule;
-import io.whatnot.node.members.elastic.model.FenceModel.Violation;
+import io.whatnot.node.members.elastic.model.State.Violation;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The rules of the fence keep its promises, and each is needed. {@code -Delastic.print} prints the counter-examples. */
 class FenceModelTest {
-    private static FenceModel.Result explore(FenceModel model) {
-        FenceModel.Result result = model.explore();
+    private static State.Result explore(FenceModel model) {
+        State.Result result = model.explore();
         if (System.getProperty("elastic.print") != null) {
             System.out.println(model + ": " + result);
         }
@@ -21,7 +21,7 @@ class FenceModelTest {
     @ParameterizedTest
     @CsvSource({"2, 2", "1, 3", "3, 1", "2, 0"})
     void noLeaderServesAfterATakeoverAndNoLeaseHasTwoHolders(int fenceOfA, int fenceOfB) {
-        FenceModel.Result result = explore(new FenceModel(fenceOfA, fenceOfB, null));
+        State.Result result = explore(new FenceModel(fenceOfA, fenceOfB, null));
 
         assertThat(result.violation()).isEmpty();
         assertThat(result.hasGranted()).as("a new generation can begin").isEqualTo(fenceOfB != 0);

@@ -38,6 +38,9 @@ enum ElasticFault implements FaultKind {
     DATABASE_SILENT(FaultyDatabase.Trouble.IS_SILENT),
     DATABASE_SLOW(FaultyDatabase.Trouble.IS_SLOW),
     DATABASE_RESETS(FaultyDatabase.Trouble.RESETS),
+    DATABASE_FAILS_OVER(FaultyDatabase.Trouble.FAILS_OVER),
+    TABLE_EMPTIED(Group.TABLE, 4, (round, random) -> new TableAccidents(round, random).empty()),
+    TABLE_COPIED(Group.TABLE, 3, (round, random) -> new TableAccidents(round, random).copy()),
     MINORITY_HAS_DATABASE(Group.PARTITION, 3, (round, random) -> new Partitions(round, random).minorityHasDatabase()),
     FALSE_PROOFS(Group.LIE, 1, (round, random) -> new Partitions(round, random).falseProofs());
 
@@ -50,6 +53,8 @@ enum ElasticFault implements FaultKind {
         PARTITION,
         PLATFORM,
         DATABASE,
+        /** It overlaps with no other group, because only a leader that works can write a lost record again. */
+        TABLE,
         /** Outside of what is promised, and so never a default. */
         LIE;
 
@@ -93,11 +98,11 @@ enum ElasticFault implements FaultKind {
     }
 
     boolean needsDatabase() {
-        return group == Group.DATABASE || this == MINORITY_HAS_DATABASE;
+        return group == Group.DATABASE || group == Group.TABLE || this == MINORITY_HAS_DATABASE;
     }
 
     String inflict(Round round, Random random) throws IOException, InterruptedException {
-        if (group != Group.SCALE && group != Group.KILL) {
+        if (group != Group.SCALE && group != Group.KILL && group != Group.TABLE) {
             round.casualties().disturbed();
         }
         if (group == Group.PAUSE || group == Group.HOST || group == Group.PARTITION) {

@@ -43,7 +43,10 @@ final class ElasticNemesis {
 
     private static final Duration START = Duration.ofMinutes(3);
     private static final Duration SETTLED = Duration.ofSeconds(90);
-    private static final String MARKER = "/marker";
+    /** See docs/elastic-rules.md#outsiders. */
+    private static final String GIVES_WAY = "gives up its cluster and the data, so that";
+
+    static final String MARKER = "/marker";
     private static final int OVERLAP_ONE_IN = 4;
     private static final int OFFSET_MILLIS_MAX = 6_000;
     private static final Instant EPOCH_ZERO = Instant.parse("2026-01-01T00:00:00Z");
@@ -95,13 +98,18 @@ final class ElasticNemesis {
         Round round = new Round(stage, before, spared(before, drawn), casualties, new ConcurrentHashMap<>());
         say(drawn + " begin; " + before.leader() + " leads " + before.voters() + " of " + before.instances());
         Value marker = writeMarker(before);
+        boolean hadGivenWay = before.leader().hasPrinted(GIVES_WAY);
         long began = System.nanoTime();
         try (FenceSampler fence = new FenceSampler(stage)) {
             inflict(drawn, round);
             if (stage.fleet().staying().isEmpty()) {
                 say("starts " + stage.fleet().start());
             }
-            boolean mayLose = casualties.excuseALoss() || fence.allowsLoss();
+            boolean mayLose = casualties.excuseALoss()
+                    || fence.allowsLoss()
+                    || (!hadGivenWay
+                            && before.instances().size() == 1
+                            && before.leader().hasPrinted(GIVES_WAY));
             awaitStarts();
             long healed = System.nanoTime();
             awaitWrite(mayLose ? WRITABLE_AFTER_A_LOSS : WRITABLE);
@@ -158,7 +166,12 @@ final class ElasticNemesis {
         for (ElasticFault.Group group : ElasticFault.Group.values()) {
             List<ElasticFault> ofGroup =
                     kinds.stream().filter(kind -> kind.group() == group).toList();
-            if (random.nextInt(OVERLAP_ONE_IN) == 0 && group != drawn.get(0).group() && !ofGroup.isEmpty()) {
+            boolean mayOverlap =
+                    group != ElasticFault.Group.TABLE && drawn.get(0).group() != ElasticFault.Group.TABLE;
+            if (mayOverlap
+                    && random.nextInt(OVERLAP_ONE_IN) == 0
+                    && group != drawn.get(0).group()
+                    && !ofGroup.isEmpty()) {
                 drawn.add(FaultKind.draw(ofGroup, random));
             }
         }

@@ -1,6 +1,7 @@
 package io.whatnot.node.faults.elastic;
 
 import com.google.protobuf.TextFormat;
+import com.zaxxer.hikari.util.DriverDataSource;
 import io.whatnot.core.testing.proxy.FaultyProxy;
 import io.whatnot.core.testing.proxy.Link;
 import io.whatnot.core.testing.proxy.Route;
@@ -11,12 +12,14 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.sql.DataSource;
 import org.h2.tools.Server;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,8 @@ final class FaultyDatabase implements AutoCloseable {
         REFUSES,
         /** Statements arrive when it is over. */
         IS_SILENT,
+        /** The present connections never answer again, nor do those that begin meanwhile. */
+        FAILS_OVER,
         IS_SLOW,
         /** Connections break while statements and answers are on their way. */
         RESETS
@@ -70,8 +75,11 @@ final class FaultyDatabase implements AutoCloseable {
     /** The URL for the instance at this address. */
     String urlFor(String address) throws IOException {
         Route forward = new Route.Forward(address, DATABASE, "127.0.0.1:" + port);
-        String endpoint =
-                proxy.listen("127.0.0.1:0", source -> has(address, Trouble.REFUSES) ? Route.Drop.CLOSE : forward);
+        String endpoint = proxy.listen(
+                "127.0.0.1:0",
+                source -> has(address, Trouble.REFUSES)
+                        ? Route.Drop.CLOSE
+                        : has(address, Trouble.FAILS_OVER) ? Route.Drop.SWALLOW : forward);
         return SERVER.matcher(url).replaceFirst("//" + endpoint);
     }
 
@@ -108,6 +116,19 @@ final class FaultyDatabase implements AutoCloseable {
         }
     }
 
+    /** Runs a statement on a way without faults. */
+    void run(String sql) throws IOException {
+        try (var statement = direct.createStatement()) {
+            statement.execute(sql);
+        } catch (SQLException e) {
+            throw new IOException(sql + " has failed", e);
+        }
+    }
+
+    DataSource withoutFaults() {
+        return new DriverDataSource(url, null, new Properties(), "shop", "test");
+    }
+
     private boolean has(String address, Trouble trouble) {
         return spells.stream().anyMatch(spell -> spell.trouble == trouble && spell.hits.test(address));
     }
@@ -119,6 +140,9 @@ final class FaultyDatabase implements AutoCloseable {
         }
         if (has(address, Trouble.IS_SILENT)) {
             link.stall();
+        }
+        if (has(address, Trouble.FAILS_OVER)) {
+            link.silenceConnections();
         }
         link.delay(has(address, Trouble.IS_SLOW) ? 3_000 : has(address, Trouble.RESETS) ? 400 : 0);
     }

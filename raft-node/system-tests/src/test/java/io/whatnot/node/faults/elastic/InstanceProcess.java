@@ -78,7 +78,11 @@ final class InstanceProcess {
         pool.setJdbcUrl(arguments[5]);
         pool.setUsername("shop");
         pool.setPassword("test");
-        pool.setMaximumPoolSize(2);
+        pool.setMaximumPoolSize(6);
+        if (!arguments[5].startsWith("jdbc:h2")) {
+            // Or an attempt that a failover has swallowed keeps the pool from connecting for 30 s.
+            pool.setConnectionTimeout(5_000);
+        }
         return Peers.jdbc(pool).table(TABLE).fenceAfter(FENCE);
     }
 

@@ -1,0 +1,135 @@
+package io.whatnot.client.internal.peers;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.NetworkInterface;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file that a process keeps locked while its instance runs. The operating system frees the lock when the process dies, so whoever
+ * gets it has a proof. A copy of the file is never locked, as in a cloned machine. So the evidence also names the running system, and
+ * the file's identity in it.
+ */
+final class ProcessLock {
+    private static final Pattern NAME = Pattern.compile("whatnot-process-([0-9]{1,18})-([0-9]{1,18})-[0-9]+\\.lock");
+    /** So many files of killed processes stay, for the next starts of their services. */
+    private static final int KEPT_MAX = 32;
+
+    private final Path folder;
+    private @Nullable Path file;
+    private @Nullable FileChannel channel;
+    private boolean isClosed;
+
+    ProcessLock(Path folder) {
+        this.folder = folder;
+    }
+
+    /** Takes the lock, and returns the evidence for {@link #hasEnded}; empty if the folder gives no locks. */
+    synchronized String acquire() {
+        if (isClosed) {
+            return "";
+        }
+        try {
+            if (file == null) {
+                deleteOldFiles();
+                ProcessHandle own = ProcessHandle.current();
+                file = Files.createTempFile(folder, "whatnot-process-" + own.pid() + "-" + startOf(own) + "-", ".lock");
+                channel = FileChannel.open(file, StandardOpenOption.WRITE);
+                channel.lock();
+            }
+            return evidenceOf(file);
+        } catch (IOException | UnsupportedOperationException e) {
+            release();
+            return "";
+        }
+    }
+
+    /** Whether it is certain that the process with this evidence has died. */
+    boolean hasEnded(String evidence) {
+        String name = evidence.split(" ", 2)[0];
+        try {
+            return isFree(name) && evidenceOf(folder.resolve(name)).equals(evidence);
+        } catch (IOException gone) {
+            return false;
+        }
+    }
+
+    /** A process must not open its own files, because closing one would free its lock. */
+    private boolean isFree(String name) {
+        Matcher parts = NAME.matcher(name);
+        if (!parts.matches()
+                || ProcessHandle.of(Long.parseLong(parts.group(1)))
+                        .filter(process -> startOf(process) == Long.parseLong(parts.group(2)))
+                        .isPresent()
+                || !Files.isRegularFile(folder.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
+            return false;
+        }
+        try (FileChannel other = FileChannel.open(folder.resolve(name), StandardOpenOption.READ)) {
+            return other.tryLock(0, Long.MAX_VALUE, true) != null;
+        } catch (IOException | OverlappingFileLockException unknown) {
+            return false;
+        }
+    }
+
+    private static long startOf(ProcessHandle process) {
+        return process.info().startInstant().map(Instant::toEpochMilli).orElse(0L);
+    }
+
+    private static String evidenceOf(Path file) throws IOException {
+        BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+        return file.getFileName() + " " + Objects.requireNonNullElse(attributes.fileKey(), attributes.creationTime())
+                + " " + system();
+    }
+
+    /** Linux names each of its runs. Elsewhere the hardware's addresses tell a machine from its clone. */
+    private static String system() throws IOException {
+        Path bootId = Path.of("/proc/sys/kernel/random/boot_id");
+        if (Files.isReadable(bootId)) {
+            return Files.readString(bootId).strip();
+        }
+        long sum = 0;
+        for (NetworkInterface each : NetworkInterface.networkInterfaces().toList()) {
+            sum += Arrays.hashCode(each.getHardwareAddress());
+        }
+        return Long.toHexString(sum);
+    }
+
+    private void deleteOldFiles() {
+        File[] all = folder.toFile().listFiles((parent, name) -> isFree(name));
+        Stream.ofNullable(all)
+                .flatMap(Stream::of)
+                .map(each -> Map.entry(each, -each.lastModified()))
+                .sorted(Map.Entry.comparingByValue())
+                .skip(KEPT_MAX)
+                .forEach(old -> old.getKey().delete());
+    }
+
+    /** The file goes first, because the process lives on. */
+    synchronized void release() {
+        isClosed = true;
+        try {
+            if (file != null) {
+                Files.deleteIfExists(file);
+            }
+            if (channel != null) {
+                channel.close();
+            }
+        } catch (IOException e) {
+            // A later instance deletes it.
+        }
+    }
+}

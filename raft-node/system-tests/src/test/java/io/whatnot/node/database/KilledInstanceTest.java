@@ -1,0 +1,82 @@
+package io.whatnot.node.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.util.DriverDataSource;
+import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.Peers;
+import io.whatnot.client.internal.peers.JdbcDirectory;
+import io.whatnot.core.platform.Platform;
+import io.whatnot.node.cluster.NodeProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Properties;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** An instance is killed, and the next starts on the same machine. Without a proof, it would wait for ten minutes. */
+@Tag("slow")
+final class KilledInstanceTest extends Directories {
+    /** Prints the record when it has a lock. Its arguments are the URL and the table. */
+    public static void main(String[] arguments) throws Exception {
+        DataSource source = new DriverDataSource(arguments[0], null, new Properties(), "shop", TestDatabase.PASSWORD);
+        Peers peers = Peers.jdbc(source).table(arguments[1]).host("127.0.0.1").fenceAfter(Duration.ofMinutes(10));
+        NamespaceManager.elastic("shop", peers).namespace("app").lease("/job").acquire();
+        try (Connection connection = source.getConnection();
+                Statement statement = connection.createStatement();
+                ResultSet row =
+                        statement.executeQuery("select content from " + arguments[1] + " where name = 'record'")) {
+            row.next();
+            System.out.println(row.getString(1) + "LOCKED");
+        }
+        Thread.currentThread().join();
+    }
+
+    private NodeProcess start(String name) throws IOException {
+        String url = database.kind == TestDatabase.Kind.H2
+                ? "jdbc:h2:" + temporary.resolve("shop") + ";WRITE_DELAY=0"
+                : database.url;
+        return NodeProcess.start(
+                temporary.resolve(name + ".log"),
+                KilledInstanceTest.class,
+                List.of("-Djava.io.tmpdir=" + temporary),
+                List.of(url, database.table));
+    }
+
+    private static String recordOf(NodeProcess process) {
+        await().atMost(Duration.ofSeconds(90))
+                .untilAsserted(() -> assertThat(process.output()).contains("LOCKED"));
+        return process.output();
+    }
+
+    @Test
+    void theLockOnItsFileProvesTheDeathButACopyOfTheFileDoesNot() throws Exception {
+        JdbcDirectory witness = open(database.pool());
+        Platform.Identity identity;
+        try (NodeProcess first = start("first")) {
+            identity = new Platform.Identity(
+                    "", recordOf(first).replaceFirst("(?s).*evidence: \"(.*?)\".*", "$1"), "", "");
+            assertThat(witness.fateOf(identity).hasEnded()).isFalse();
+            first.kill();
+        }
+        assertThat(witness.fateOf(identity).hasEnded()).isTrue();
+        assertThat(witness.fateOf(witness.identify()).hasEnded()).isFalse();
+        try (NodeProcess second = start("second")) {
+            assertThat(recordOf(second)).contains("  number: 2\n").doesNotContain("recovery_millis");
+            second.kill();
+        }
+
+        Path file = temporary.resolve(identity.evidence().split(" ", 2)[0]);
+        Files.move(Files.copy(file, temporary.resolve("copy")), file, StandardCopyOption.REPLACE_EXISTING);
+        assertThat(witness.fateOf(identity).hasEnded()).isFalse();
+    }
+}
