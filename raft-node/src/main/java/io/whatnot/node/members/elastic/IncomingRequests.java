@@ -2,6 +2,14 @@ package io.whatnot.node.members.elastic;
 
 import io.whatnot.core.embedded.Directory;
 import io.whatnot.core.platform.Platform;
+import io.whatnot.node.members.elastic.base.Loop;
+import io.whatnot.node.members.elastic.base.Messages;
+import io.whatnot.node.members.elastic.base.OtherInstances;
+import io.whatnot.node.members.elastic.base.Report;
+import io.whatnot.node.members.elastic.base.RoundTrips;
+import io.whatnot.node.members.elastic.base.ThisInstance;
+import io.whatnot.node.members.elastic.changes.Steward;
+import io.whatnot.node.members.elastic.search.NonceChecks;
 import io.whatnot.node.members.elastic.seat.Generation;
 import io.whatnot.node.members.elastic.seat.MemberId;
 import io.whatnot.node.members.elastic.seat.PeerPorts;

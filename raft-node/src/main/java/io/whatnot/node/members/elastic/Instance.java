@@ -6,6 +6,8 @@ import io.whatnot.core.embedded.ElasticNode;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.core.time.SystemScheduler;
+import io.whatnot.node.members.elastic.base.Loop;
+import io.whatnot.node.members.elastic.base.Records;
 import io.whatnot.node.members.elastic.seat.Host;
 import java.io.IOException;
 import java.security.SecureRandom;

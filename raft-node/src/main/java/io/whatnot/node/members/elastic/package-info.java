@@ -5,6 +5,9 @@
  * one, and tries a {@code Takeover} if there is none. The leader also has a {@code Steward}, which changes the members.
  * All of them run on one thread, the {@code Loop}, so they need no locks.
  *
+ * <p>The packages are {@code search} for finding a leader, {@code changes} for changing the members, {@code takeover}, and {@code
+ * health} for the host. All use {@code base}, and {@code seat} has Raft.
+ *
  * <h2>How the classes work together</h2>
  *
  * <p>Each instance checks in with the leader once a second ({@code Seeker}). The leader's {@code Steward} answers
@@ -36,12 +39,19 @@
  * their check-ins. The {@code Proposer} and each read index ask it after a request has arrived, and the cluster's clock
  * stands still while it is closed. The record names each voter's time, and {@code FenceWatch} waits for the longest.
  * {@code Peers.jdbc} is a {@code Directory}: instances enter themselves when they search, and the leader's
- * {@code Sweeper} removes the silent ones. So no instance has to renew its row.
+ * {@code Sweeper} removes the silent ones. So no instance has to renew its row. A searching instance writes a nonce
+ * ({@code DirectoryView}), and ignores each cluster that does not find it ({@code NonceChecks}).
+ *
+ * <p>Slowness must not cause more work. An instance has one check-in under way, and one question to each other instance. Late
+ * answers count, and time-outs grow with the {@code RoundTrips}.
  *
  * <h2>Reasons</h2>
  *
  * <p>A cluster is founded by one write to the record, not by counting peers or by the lowest address. Those rules make
  * a second cluster when new instances can't see the old ones, and locks can't be merged later.
+ *
+ * <p>A cluster does not go on without its record, even while all its instances answer. A newcomer could not tell it from one that
+ * has crashed, so the wait after a crash would grow by just as much.
  *
  * <p>Two instances are two voters, not a voter and a spare. A spare can lag, and there is no disk.
  *

@@ -3,6 +3,7 @@ package io.whatnot.node.members.elastic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.testing.TestSize;
+import io.whatnot.node.members.elastic.base.ClusterRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,6 +2,7 @@ package io.whatnot.node.members.elastic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.node.members.elastic.base.MemberProcess;
 import io.whatnot.node.members.elastic.seat.MemberId;
 import io.whatnot.node.members.elastic.seat.Membership;
 import java.util.Collections;

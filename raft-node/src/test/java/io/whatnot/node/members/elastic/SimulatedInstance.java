@@ -7,6 +7,7 @@ import io.whatnot.core.platform.Platform;
 import io.whatnot.core.time.Scheduler;
 import io.whatnot.core.wire.StreamFailure;
 import io.whatnot.core.wire.StreamFailure.Reason;
+import io.whatnot.node.members.elastic.base.Loop;
 import io.whatnot.node.members.elastic.seat.Host;
 import io.whatnot.node.members.elastic.seat.InstanceCalls;
 import io.whatnot.node.members.elastic.seat.MemberId;

@@ -2,6 +2,7 @@ package io.whatnot.node.members.elastic;
 
 import io.whatnot.core.platform.Platform;
 import io.whatnot.core.platform.Platform.RecordStore.Version;
+import io.whatnot.node.members.elastic.base.ClusterRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whatnot.core.model.Epochs;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.state.rules.TtlBounds;
+import io.whatnot.node.members.elastic.base.Loop;
 import io.whatnot.node.members.elastic.seat.Generation;
 import io.whatnot.node.members.elastic.seat.MemberId;
 import java.util.List;

@@ -6,6 +6,7 @@ import com.google.common.collect.Sets;
 import io.whatnot.core.engine.VirtualScheduler;
 import io.whatnot.core.engine.base.ReplicatedLog.SessionKey;
 import io.whatnot.core.model.Revision;
+import io.whatnot.node.members.elastic.base.Generations;
 import io.whatnot.node.members.elastic.seat.Generation;
 import io.whatnot.node.members.elastic.seat.MemberId;
 import io.whatnot.node.members.elastic.seat.Membership;

@@ -1,0 +1,105 @@
+package io.whatnot.node.members.elastic.base;
+
+import com.google.protobuf.TextFormat;
+import io.whatnot.node.members.elastic.seat.Generation;
+import io.whatnot.node.members.elastic.seat.MemberId;
+import io.whatnot.node.raft.v1.ElasticMessages.StoredRecord;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * What the platform keeps of a cluster. Whoever can help to commit an entry in its generation is among its voters.
+ *
+ * @param serial counts the writes
+ * @param term of the last leader that wrote; leaders of earlier terms may not write
+ * @param ttlMillis no client counts on a lease for longer
+ * @param topRevision the next epoch must begin above this revision
+ * @param hasSoleHolder see {@link SoleHolder}
+ * @param isProvisional whether its only voter is an {@linkplain ThisInstance#isOutsider outsider}
+ */
+public record ClusterRecord(
+        long serial,
+        String service,
+        Generation generation,
+        long term,
+        long ttlMillis,
+        long topRevision,
+        List<MemberProcess> voters,
+        boolean hasSoleHolder,
+        boolean isProvisional) {
+    private static final int FORMAT = 1;
+
+    public ClusterRecord {
+        voters = List.copyOf(voters);
+    }
+
+    /** Whether a takeover has written it, and has chosen this member to begin the generation. */
+    public boolean isForHeir(MemberId id) {
+        return term == 0 && voters.size() == 1 && voters.get(0).id().equals(id);
+    }
+
+    /**
+     * No leader of its generation serves for longer than this after this version was written, unless it writes another. 0
+     * if there is no such time, because a voter has no fence. An older release drops the voters' times when it writes.
+     */
+    public long fenceMillis() {
+        return voters.stream().anyMatch(voter -> voter.fenceMillis() == 0)
+                ? 0
+                : voters.stream().mapToLong(MemberProcess::fenceMillis).max().orElse(0);
+    }
+
+    /** The record of a generation whose last voter has stopped. A write that is still on its way can't follow it. */
+    public ClusterRecord ended(boolean hasHolders) {
+        return new ClusterRecord(
+                serial + 1,
+                service,
+                generation,
+                Long.MAX_VALUE,
+                hasHolders ? ttlMillis : 0,
+                topRevision,
+                List.of(),
+                false,
+                isProvisional);
+    }
+
+    public String text() {
+        return TextFormat.printer()
+                .printToString(StoredRecord.newBuilder()
+                        .setFormat(FORMAT)
+                        .setSerial(serial)
+                        .setService(service)
+                        .setGeneration(Messages.of(generation))
+                        .setTerm(term)
+                        .setTtlMillis(ttlMillis)
+                        .setTopRevision(topRevision)
+                        .setSoleHolder(hasSoleHolder)
+                        .setProvisional(isProvisional)
+                        .addAllVoters(voters.stream().map(Messages::of).toList()));
+    }
+
+    public static ClusterRecord parse(String text) throws IOException {
+        StoredRecord.Builder stored = StoredRecord.newBuilder();
+        try {
+            TextFormat.Parser.newBuilder().setAllowUnknownFields(true).build().merge(text, stored);
+            if (stored.getFormat() <= FORMAT) {
+                return new ClusterRecord(
+                        stored.getSerial(),
+                        stored.getService(),
+                        Messages.read(stored.getGeneration()),
+                        stored.getTerm(),
+                        stored.getTtlMillis(),
+                        stored.getTopRevision(),
+                        stored.getVotersList().stream().map(Messages::read).toList(),
+                        stored.getSoleHolder(),
+                        stored.getProvisional());
+            }
+        } catch (TextFormat.ParseException | IllegalArgumentException e) {
+            throw new IOException(
+                    "the cluster's record is damaged (" + e.getMessage() + "). Delete it while the cluster has a"
+                            + " leader, which writes it again, or when no instance has run for the longest ttl of a session",
+                    e);
+        }
+        throw new IOException("the cluster's record has format " + stored.getFormat() + ", and this version of"
+                + " Whatnot reads only format " + FORMAT + ". Run the newer version");
+    }
+}

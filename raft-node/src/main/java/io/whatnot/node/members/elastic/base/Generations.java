@@ -1,0 +1,33 @@
+package io.whatnot.node.members.elastic.base;
+
+import io.whatnot.core.model.Epochs;
+import io.whatnot.node.members.elastic.seat.Generation;
+import java.util.Comparator;
+
+/** The order of generations, and how one follows another. */
+public final class Generations {
+    /** A newer generation never has lower tokens. This also decides between two clusters of one service. */
+    public static final Comparator<Generation> ORDER = Comparator.comparingLong(Generation::firstRevision)
+            .thenComparingLong(Generation::number)
+            .thenComparingLong(Generation::clusterId);
+
+    private Generations() {}
+
+    public static boolean isNewer(Generation one, Generation other) {
+        return ORDER.compare(one, other) > 0;
+    }
+
+    /**
+     * The first revision of a generation that may lack changes of its predecessor.
+     *
+     * @param topRevision in the highest epoch that the cluster may have begun
+     */
+    public static long afterLoss(long topRevision, long timeOfDay) {
+        return Math.max(Epochs.nextAfter(topRevision), Epochs.clockFloor(timeOfDay));
+    }
+
+    /** The first revision of a new cluster. It uses up no epoch, so that the clock stays a floor for the next one. */
+    public static long atFounding(long topRevision, long timeOfDay) {
+        return Math.max(topRevision + (1L << 32), Epochs.clockFloor(timeOfDay));
+    }
+}

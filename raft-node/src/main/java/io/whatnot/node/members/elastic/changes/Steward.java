@@ -1,0 +1,431 @@
+package io.whatnot.node.members.elastic.changes;
+
+import io.whatnot.core.engine.base.ReplicatedLog.SessionKey;
+import io.whatnot.core.platform.Platform;
+import io.whatnot.core.time.Scheduler;
+import io.whatnot.node.members.elastic.base.Fence;
+import io.whatnot.node.members.elastic.base.Loop;
+import io.whatnot.node.members.elastic.base.MemberProcess;
+import io.whatnot.node.members.elastic.base.OtherInstances;
+import io.whatnot.node.members.elastic.base.Records;
+import io.whatnot.node.members.elastic.base.Report;
+import io.whatnot.node.members.elastic.base.ThisInstance;
+import io.whatnot.node.members.elastic.seat.Generation;
+import io.whatnot.node.members.elastic.seat.MemberId;
+import io.whatnot.node.members.elastic.seat.Membership;
+import io.whatnot.node.members.elastic.seat.Seat;
+import io.whatnot.node.raft.v1.ElasticMessages.InstanceResponse;
+import io.whatnot.node.raft.v1.ElasticMessages.Verdict;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The leader's part, for one term: answers check-ins, and changes the members as the {@link Plan} says, one at a time. */
+public final class Steward {
+    private static final Logger LOG = LoggerFactory.getLogger(Steward.class);
+
+    static final long CHECK_IN_MILLIS = 1_000;
+    private static final long QUICK_CHECK_IN_MILLIS = 100;
+    private static final long TICK_MILLIS = 500;
+    private static final long RETRY_MILLIS = 200;
+    private static final int SHOWN_MAX = 5;
+    private static final long RIVAL_MILLIS = 10_000;
+
+    /** A process that has just started may be silent for some seconds on a busy machine. */
+    private static final long WORRYING_MILLIS = 10_000;
+
+    /** A tick that is this late shows that the process or its loop stood still. */
+    private static final long LATE_MILLIS = 1_000;
+
+    private final Loop loop;
+    private final ThisInstance self;
+    private final OtherInstances others;
+    private final @Nullable Records records;
+    private final MemberId id;
+    private final Generation generation;
+    private final long term;
+    private final long begunAt;
+    private final CheckIns checkIns;
+    private final Recorder recorder;
+    private final Deaths deaths;
+    private final Sweeper sweeper;
+    private final Scheduler.Timer ticks;
+    private final Runnable changed;
+    private final Set<MemberId> ended = new HashSet<>();
+    private final Set<MemberId> silent = new HashSet<>();
+    private final Set<MemberId> inquiring = new HashSet<>();
+
+    private Plan.@Nullable Step underWay;
+
+    /** The newcomers in the platform's list, while voters wait for them; null while that is unknown. */
+    private @Nullable Set<String> listed;
+
+    private boolean isListing;
+    private long notBefore;
+    private long tickedAt;
+    private long lookedAt;
+    private boolean isClosed;
+
+    /** @param changed runs when the members have changed */
+    public Steward(
+            Loop loop,
+            ThisInstance self,
+            OtherInstances others,
+            @Nullable Records records,
+            Deaths deaths,
+            long term,
+            Runnable changed) {
+        this.loop = loop;
+        this.self = self;
+        this.others = others;
+        this.records = records;
+        this.id = self.id();
+        this.generation = Objects.requireNonNull(self.generation());
+        this.term = term;
+        this.deaths = deaths;
+        this.changed = changed;
+        this.checkIns = new CheckIns(loop, generation, id, self.roundTrips());
+        this.recorder = records == null
+                ? new GroupRecorder(loop, self, others, checkIns, generation)
+                : new PlatformRecorder(
+                        loop,
+                        self,
+                        records,
+                        generation,
+                        term,
+                        others.directory().isPresent(),
+                        () -> loop.execute(this::act));
+        this.sweeper = new Sweeper(loop, others, checkIns, id.endpoint());
+        this.begunAt = loop.now();
+        this.notBefore = loop.now();
+        this.tickedAt = loop.now();
+        this.lookedAt = loop.longAgo();
+        loop.execute(this::tick);
+        this.ticks = loop.every(TICK_MILLIS, this::tick);
+    }
+
+    /** Whether this instance still serves in this term. */
+    public boolean isInOffice() {
+        if (isClosed || !id.equals(self.id()) || !self.report().has(Report.Replica.RUNNING, generation)) {
+            return false;
+        }
+        Seat.Status status = self.status();
+        return status.serves() && status.term() == term;
+    }
+
+    public long term() {
+        return term;
+    }
+
+    public Recorder recorder() {
+        return recorder;
+    }
+
+    public void close() {
+        isClosed = true;
+        ticks.cancel();
+        recorder.close();
+    }
+
+    private void tick() {
+        if (isClosed) {
+            return;
+        }
+        if (isInOffice()) {
+            checkIns.acknowledged(self.seat().acknowledgingVoters());
+        }
+        act();
+        tickedAt = loop.now();
+        checkIns.forgetOld();
+        if (isInOffice()) {
+            inquire(self.status().membership().members());
+            deaths.inquire();
+            sweeper.sweepIfDue();
+            if (self.fence().exists()) {
+                recorder.renewIfDue(); // a renewal also finds a rival
+            } else if (loop.now() - lookedAt >= RIVAL_MILLIS) {
+                lookedAt = loop.now();
+                recorder.lookForRival();
+            }
+            if (self.isOutsider()) {
+                sweeper.lockedOut().ifPresent(this::giveWayTo);
+            }
+        }
+    }
+
+    /** An outsider is always alone. If the record can't be told, the fence frees it. */
+    private void giveWayTo(String endpoint) {
+        LOG.warn(
+                "This instance gives up its cluster and the data, so that {} can begin one. The two don't reach each other, and this one has not reached the cluster before either.",
+                endpoint);
+        close();
+        self.drop("it gives way");
+        var unused = Objects.requireNonNull(records).end(generation, true);
+        changed.run();
+    }
+
+    /** Logs silent members, and asks the platform about them. */
+    private void inquire(Set<MemberId> members) {
+        ended.retainAll(members);
+        silent.removeIf(member -> !members.contains(member) || !checkIns.isSilent(member));
+        for (MemberId member : members) {
+            if (checkIns.isSilentFor(WORRYING_MILLIS, member) && !checkIns.isGone(member) && silent.add(member)) {
+                LOG.warn("The member {} does not follow this leader.", member);
+            }
+            if (checkIns.isSilent(member) && !ended.contains(member) && inquiring.add(member)) {
+                hasEnded(member).thenAccept(isOver -> {
+                    loop.after(CHECK_IN_MILLIS, () -> inquiring.remove(member));
+                    if (isOver) {
+                        ended.add(member);
+                    }
+                });
+            }
+        }
+    }
+
+    /** A trusted list counts as proof. One look is enough here, because a majority decides on the removal. */
+    private CompletableFuture<Boolean> hasEnded(MemberId member) {
+        return others.trustedAfter()
+                        .filter(time -> checkIns.isSilentFor(time.toMillis(), member))
+                        .isPresent()
+                ? others.list().handle((listed, failure) -> failure == null && !listed.contains(member.endpoint()))
+                : others.fateOf(processOf(member)).thenApply(Platform.Fate::hasEnded);
+    }
+
+    private MemberProcess processOf(MemberId member) {
+        return member.equals(id)
+                ? self.process()
+                : checkIns.of(member)
+                        .map(entry -> entry.report().process())
+                        .or(() -> recorder.processOf(member))
+                        .orElse(MemberProcess.unknown(member));
+    }
+
+    // ---- check-ins
+
+    /** Fills in the verdict, unless the instance belongs to another generation. */
+    public void answer(Report report, InstanceResponse.Builder response) {
+        Report own = self.report();
+        CheckIns.Entry entry =
+                report.isOf(generation) ? checkIns.checkIn(report, own.status().appliedIndex()) : null;
+        if (entry == null) {
+            return;
+        }
+        deaths.heard(report);
+        self.hasCompany();
+        Plan plan = new Plan(own, checkIns, ended);
+        Membership membership = own.status().membership();
+        Verdict verdict = Verdict.VERDICT_STAY;
+        if (report.replica() == Report.Replica.NONE) {
+            if (isSettled(own) && !entry.isCalled() && plan.calls(entry)) {
+                entry.call();
+            }
+            verdict = entry.isCalled() ? Verdict.VERDICT_JOIN : verdict;
+        } else if (isSettled(own) && !membership.members().contains(report.id()) && !entry.isCalled()) {
+            if (plan.isInFlux() && entry.keepsData() && entry.isFit(own.status().level())) {
+                entry.call(); // it was removed because it was slow, and there is no time to copy all data again
+            } else {
+                entry.dismiss();
+                verdict = Verdict.VERDICT_DROP;
+            }
+        }
+        boolean isConcerned = report.replica() != Report.Replica.NONE
+                && (report.isLeaving()
+                        || own.isLeaving()
+                        || !entry.isUpToDate()
+                        || (!membership.voters().contains(report.id())
+                                && (plan.isInFlux() || membership.voters().size() < Plan.VOTERS)));
+        response.setVerdict(verdict).setCopies(plan.copies()).setAgainMillis((int)
+                (isConcerned ? QUICK_CHECK_IN_MILLIS : CHECK_IN_MILLIS));
+        response.setUnlisted(sweeper.reminds(report.endpoint()));
+        if (self.fence().exists()) {
+            response.setRenewalAgeMillis(self.fence().ageMillis())
+                    .setPause(self.fence().whyClosed());
+        }
+        if (report.replica() != Report.Replica.NONE) {
+            loop.execute(this::act);
+        }
+    }
+
+    private boolean isSettled(Report own) {
+        return underWay == null && own.status().isSettled();
+    }
+
+    // ---- leaving
+
+    /** Whether it is the only voter, and no instance that has checked in can follow it. */
+    boolean isLast() {
+        Report own = self.report();
+        return isSettled(own)
+                && own.status().membership().voters().equals(Set.of(id))
+                && !new Plan(own, checkIns, ended).hasSuccessorInSight();
+    }
+
+    /** See {@link Plan#isNewcomer}. */
+    boolean isNewcomer(String endpoint) {
+        return plan().isNewcomer(endpoint);
+    }
+
+    /**
+     * Whether another instance still has a session, or waits to hear that it may drop its data, or has just crashed while
+     * it took over, and may start again.
+     */
+    boolean isNeeded() {
+        boolean missesSuccessor = checkIns.all()
+                .filter(entry ->
+                        entry.wasHeardWithin(WORRYING_MILLIS) && !entry.report().isLeaving())
+                .anyMatch(entry -> entry.wasCalledLately() || entry.report().replica() != Report.Replica.NONE);
+        return missesSuccessor
+                || checkIns.present().anyMatch(entry -> {
+                    SessionKey session = entry.report().session();
+                    return entry.keepsData() || (session != null && self.seat().hasSession(session));
+                });
+    }
+
+    /** What keeps each instance that stays from taking over, for the log. */
+    List<String> hindrances() {
+        Seat.Status own = self.status();
+        Stream<String> known = checkIns.all()
+                .filter(entry -> !entry.report().isLeaving()
+                        && (entry.isPresent() || entry.keepsData() || entry.wasCalledLately()))
+                .map(entry -> entry.id().endpoint() + " "
+                        + (entry.isPresent()
+                                ? hindrance(entry.report(), own)
+                                : "has stopped answering; if it is only paused, it may have the data"));
+        Stream<String> unknown = Stream.ofNullable(listed)
+                .flatMap(Set::stream)
+                .filter(endpoint ->
+                        !endpoint.equals(id.endpoint()) && checkIns.at(endpoint).isEmpty())
+                .map(endpoint -> endpoint + " is listed, but does not answer: it is still starting, or it crashes");
+        return Stream.concat(known.sorted(), unknown).limit(SHOWN_MAX).toList();
+    }
+
+    private static String hindrance(Report other, Seat.Status own) {
+        if (other.levelMax() < own.level()) {
+            return "is too old for feature level " + own.level();
+        }
+        if (!other.obstacle().isEmpty()) {
+            return "can't take the data: " + other.obstacle();
+        }
+        long applied = other.status().appliedIndex();
+        return applied >= own.appliedIndex()
+                ? "has all data"
+                : "has only " + applied + " of " + own.appliedIndex() + " entries";
+    }
+
+    public int copies() {
+        return plan().copies();
+    }
+
+    private Plan plan() {
+        return new Plan(self.report(), checkIns, ended);
+    }
+
+    // ---- changes
+
+    /** Begins the next change, if one is due. */
+    public void act() {
+        if (loop.now() - tickedAt > TICK_MILLIS + LATE_MILLIS) {
+            checkIns.wasInattentive();
+        }
+        if (!isInOffice()) {
+            return;
+        }
+        Report own = self.report();
+        Plan plan = new Plan(own, checkIns, ended);
+        self.seat().pauseWrites(plan.pausesWrites());
+        if (!isSettled(own)) {
+            return;
+        }
+        recorder.list(Stream.concat(own.status().membership().voters().stream(), plan.nominees().stream())
+                .sorted()
+                .map(this::processOf)
+                .toList());
+        if (loop.now() - notBefore >= 0) {
+            plan.next(recorder::lists, listsNewcomer(plan))
+                    .or(() -> needsRelief() ? plan.relief() : Optional.empty())
+                    .ifPresent(this::begin);
+        }
+    }
+
+    /** Whether the fence will close, or has, because this leader can't write the record. Another voter may be able to. */
+    private boolean needsRelief() {
+        Fence fence = self.fence();
+        return fence.exists()
+                && recorder.isFailing()
+                && Math.min(fence.ageMillis(), loop.now() - begunAt) >= fence.millis() / 2;
+    }
+
+    /** Reads the list only while it matters. Until it has come, there may be one. */
+    private boolean listsNewcomer(Plan plan) {
+        if (!plan.needsNewcomer()) {
+            listed = null;
+            return false;
+        }
+        if (!isListing) {
+            isListing = true;
+            others.listNewcomers(this::isNewcomer).thenAccept(endpoints -> {
+                listed = endpoints.orElse(null);
+                loop.after(TICK_MILLIS, () -> isListing = false);
+                act();
+            });
+        }
+        return listed == null || listed.stream().anyMatch(plan::isNewcomer);
+    }
+
+    private void begin(Plan.Step step) {
+        underWay = step;
+        CompletableFuture.completedFuture(step).thenCompose(this::execute).whenComplete((done, failure) -> {
+            underWay = null;
+            if (failure == null && (step.kind() == Plan.Kind.ADD_LEARNER || step.kind() == Plan.Kind.HAND_OVER)) {
+                LOG.debug("{} {}", step.member(), done);
+            } else if (failure == null) {
+                LOG.info("{} {}: {}.", step.member(), done, step.reason());
+            } else {
+                if (step.kind() == Plan.Kind.PROMOTE
+                        && !self.status().membership().members().contains(step.member())) {
+                    checkIns.of(step.member()).ifPresent(CheckIns.Entry::call); // it keeps its data, and learns on
+                }
+                LOG.debug("{} has failed: {}", step, Loop.reason(failure));
+                notBefore = loop.now() + RETRY_MILLIS;
+            }
+            loop.execute(changed);
+        });
+    }
+
+    /** Completes with what has become of the member. */
+    private CompletableFuture<String> execute(Plan.Step step) {
+        MemberId member = step.member();
+        return switch (step.kind()) {
+            case HAND_OVER ->
+                self.seat().handOver(member)
+                        ? CompletableFuture.completedFuture("leads now")
+                        : CompletableFuture.failedFuture(new IllegalStateException("it has not taken the lead"));
+            case ADD_LEARNER -> {
+                checkIns.of(member).ifPresent(CheckIns.Entry::admit);
+                yield change(Seat.Change.ADD_LEARNER, member).thenApply(done -> "is a learner now");
+            }
+            case REMOVE_LEARNER -> change(Seat.Change.REMOVE_LEARNER, member).thenApply(done -> "is removed");
+            case REMOVE_VOTER -> change(Seat.Change.REMOVE_VOTER, member).thenApply(done -> "is no voter any more");
+            // JRaft would go on with the learner's replication, which does not count for commits.
+            case PROMOTE ->
+                change(Seat.Change.REMOVE_LEARNER, member)
+                        .thenCompose(done -> change(Seat.Change.ADD_VOTER, member))
+                        .thenApply(done -> "is a voter now");
+        };
+    }
+
+    /** Only in this term, because a leader in between may have deleted the member from the record. */
+    private CompletableFuture<Void> change(Seat.Change change, MemberId member) {
+        return isInOffice()
+                ? loop.back(self.seat().change(change, member))
+                : CompletableFuture.failedFuture(new IllegalStateException("this instance no longer leads"));
+    }
+}

@@ -1,0 +1,51 @@
+package io.whatnot.node.members.elastic.takeover;
+
+import io.whatnot.node.members.elastic.base.Absence;
+import io.whatnot.node.members.elastic.base.Loop;
+import io.whatnot.node.members.elastic.base.Report;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The instances that have reported data during a search. One late answer must not let an empty instance replace the last copy. */
+final class KnownCopies {
+    private static final long REMEMBER_MILLIS = 20_000;
+
+    private final Loop loop;
+    private final Map<String, Long> reportedAt = new TreeMap<>();
+
+    KnownCopies(Loop loop) {
+        this.loop = loop;
+    }
+
+    void heard(Report report) {
+        if (hasData(report)) {
+            reportedAt.put(report.endpoint(), loop.now());
+        } else {
+            reportedAt.remove(report.endpoint());
+        }
+    }
+
+    private static boolean hasData(Report report) {
+        return report.status().lastIndex() > 0;
+    }
+
+    /** Why these instances must wait; empty if they need not. */
+    String objection(ReachedInstances reached) {
+        reached.present().forEach(this::heard);
+        reached.absent().values().stream()
+                .filter(Absence::mayBeAlive)
+                .flatMap(why -> Stream.ofNullable(why.ignored()))
+                .forEach(this::heard);
+        reportedAt.values().removeIf(time -> loop.now() - time >= REMEMBER_MILLIS);
+        if (reached.present().stream().noneMatch(KnownCopies::hasData)) {
+            for (String endpoint : reportedAt.keySet()) {
+                Absence why = reached.absent().get(endpoint);
+                if (why != null && why.mayBeAlive()) {
+                    return "waiting for " + endpoint + ", which has the cluster's data (" + why + ")";
+                }
+            }
+        }
+        return "";
+    }
+}
