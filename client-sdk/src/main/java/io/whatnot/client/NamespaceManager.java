@@ -242,7 +242,8 @@ public interface NamespaceManager extends AutoCloseable {
 
         /**
          * The endpoint at which the other instances of {@link #withPeers} reach this one, {@code host:port}. Default: the
-         * variable {@code WHATNOT_ADDRESS}, or else what the peers find.
+         * variable {@code WHATNOT_ADDRESS}, or else what the peers find. It also uses the next port; with {@link Peers#jdbc},
+         * {@code host:port/port} names another.
          */
         default Builder withAddress(String endpoint) {
             throw Unimplemented.method(this, "NamespaceManager.Builder.withAddress(String)");

@@ -24,7 +24,8 @@ public interface Peers extends Platform {
      * <p>An instance takes the address of its machine's default route, and two free ports from 7400 to 7599. {@code
      * WHATNOT_ADDRESS} overrides both.
      *
-     * @param database each instance keeps one of its connections until the manager is closed, so a pool needs at least two
+     * @param database each instance keeps one of its connections until the manager is closed, so a pool needs at least two.
+     *     Close the manager first
      */
     static Jdbc jdbc(DataSource database) {
         return JdbcPeers.of(database);
