@@ -351,4 +351,16 @@ class FenceTest {
 
         assertThat(world.leader().orElseThrow().seat.status().term()).isEqualTo(term);
     }
+
+    @Test
+    void aThirdVoterThatIsNotReplacedIsRemovedSoThatAFurtherCrashLosesNothing() {
+        World world = with(3);
+        aFollower(world).kill();
+        world.pass(35_000);
+        long epoch = world.generation().firstRevision();
+        world.leader().orElseThrow().kill();
+
+        assertThat(world.settle()).isLessThan(6_000);
+        assertThat(world.generation().firstRevision()).isEqualTo(epoch);
+    }
 }

@@ -2,6 +2,7 @@ package io.whatnot.node.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import io.whatnot.client.Consistency;
@@ -17,6 +18,8 @@ import io.whatnot.core.model.Token;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.wire.Endpoints;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -284,6 +287,9 @@ final class DatabaseClusterTest {
     @ValueSource(strings = {"127.0.0.1", "[::1]"})
     @Tag("slow")
     void instancesWorkWithAnyTwoPorts(String host) throws Exception {
+        assumeThat(NetworkInterface.getByInetAddress(InetAddress.getByName(host)))
+                .as("the network interface with this address")
+                .isNotNull();
         fence = Duration.ofMinutes(10);
         for (int i = 1; i <= 3; i++) {
             List<String> free = FreePorts.endpoints(host, 2).stream()

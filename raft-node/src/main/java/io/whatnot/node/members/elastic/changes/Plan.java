@@ -36,6 +36,7 @@ public final class Plan {
     /** How long writes wait for a successor that has stopped checking in. On a starved machine it may only be slow. */
     private static final long SUCCESSOR_SILENT_MILLIS = 10_000;
 
+    private static final long THIRD_VOTER_MILLIS = 30_000;
     private static final long SLOW_LEARNER_MILLIS = 30_000;
     private static final String SHORT = "it is short of memory or disk, and another instance takes its copy";
 
@@ -141,12 +142,18 @@ public final class Plan {
         return 2 * certainToStay < membership.voters().size() && hasSuccessor;
     }
 
-    /** One of three stays until it has a successor or is certainly gone, because it may come back. */
+    /**
+     * One of three stays until it has a successor or is certainly gone, because it may come back. With a fence, a proof may
+     * never come, and the other two can outlive a further crash only without it.
+     */
     private Optional<Step> removeSilentVoter() {
         boolean canBeSpared = living.size() >= SAFE_VOTERS || staying.size() < living.size();
         return membership.voters().stream()
                 .filter(checkIns::isSilent)
-                .filter(voter -> canBeSpared || checkIns.isGone(voter) || ended.contains(voter))
+                .filter(voter -> canBeSpared
+                        || (own.process().fenceMillis() != 0 && checkIns.isSilentFor(THIRD_VOTER_MILLIS, voter))
+                        || checkIns.isGone(voter)
+                        || ended.contains(voter))
                 .sorted()
                 .findFirst()
                 .map(voter -> new Step(Kind.REMOVE_VOTER, voter, whyUseless(voter)));
