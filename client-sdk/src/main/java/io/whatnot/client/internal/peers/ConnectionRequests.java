@@ -10,8 +10,13 @@ import org.jspecify.annotations.Nullable;
  * while none has an answer. The first answer wins, and later ones go back at once.
  */
 final class ConnectionRequests {
-    private static final int REQUESTS_MAX = 32;
+    private static final int REQUESTS_MAX = 128;
     private static final long AGAIN_MILLIS = 2_000;
+
+    /** Only a data source without time-outs leaves so many unanswered. */
+    private static final int MANY_REQUESTS = 32;
+
+    private static final long SELDOM_MILLIS = 30_000;
 
     private static final int BURST_REQUESTS = 16;
     private static final long BURST_STEP_MILLIS = 200;
@@ -82,7 +87,7 @@ final class ConnectionRequests {
             }
             if (context.now() - deadline >= 0) {
                 throw new IOException(
-                        "the data source gives no connection. Check that the database runs, and that the pool has room for the one connection that Whatnot keeps"
+                        "the data source gives no connection. Check that the database runs, and that the pool has room, as must that of a proxy, for the one connection that Whatnot keeps"
                                 + lastRefusal);
             }
             askAgainIfDue();
@@ -91,7 +96,8 @@ final class ConnectionRequests {
     }
 
     private void askAgainIfDue() {
-        if (context.now() - askedAt >= (burstLeft > 0 ? BURST_STEP_MILLIS : AGAIN_MILLIS)) {
+        long pauseMillis = running >= MANY_REQUESTS ? SELDOM_MILLIS : burstLeft > 0 ? BURST_STEP_MILLIS : AGAIN_MILLIS;
+        if (context.now() - askedAt >= pauseMillis) {
             int count = Math.max(1, Math.min(running, burstLeft));
             burstLeft = Math.max(0, burstLeft - count);
             for (int i = 0; i < count; i++) {

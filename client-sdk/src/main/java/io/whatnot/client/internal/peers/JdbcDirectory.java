@@ -178,6 +178,7 @@ public final class JdbcDirectory implements Directory, AutoCloseable {
     /** Call after the instance has stopped. If its row can't be deleted now, a leader does that later. */
     @Override
     public void close() {
+        boolean isUnrecorded = false;
         try {
             if (hasEntered) {
                 hasEntered = false;
@@ -186,11 +187,12 @@ public final class JdbcDirectory implements Directory, AutoCloseable {
                 table.close();
             }
         } catch (IOException e) {
+            isUnrecorded = true;
             log.warn(
-                    "This instance could not tell its database that it has stopped. If it was the last one, the next start waits as after a crash. Close the NamespaceManager before its data source, and stop the database last. The failure: {}",
+                    "This instance could not tell its database that it has stopped. If it was the last one, the next start takes that for a crash. Close the NamespaceManager before its data source, and stop the database last. The failure: {}",
                     e.getMessage());
         } finally {
-            lock.release();
+            lock.release(isUnrecorded);
         }
     }
 }

@@ -151,7 +151,11 @@ final class PeerTable {
     }
 
     private boolean updates(String rest, Object... parameters) throws IOException {
-        return execute(any -> "update " + table + " " + rest, PreparedStatement::executeUpdate, parameters) == 1;
+        int rows = execute(any -> "update " + table + " " + rest, PreparedStatement::executeUpdate, parameters);
+        if (rows > 1) {
+            throw wrongKey();
+        }
+        return rows == 1;
     }
 
     void delete(Collection<String> names) throws IOException {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A file that a process keeps locked while its instance runs. The operating system frees the lock when the process dies, so whoever
  * gets it has a proof. A copy of the file is never locked, as in a cloned machine. So the evidence also names the running system, and
- * the file's identity in it.
+ * the file's identity in it. A process also loses its lock when any of its code reads the file, so its id must be gone too.
  */
 final class ProcessLock {
     private static final Pattern NAME = Pattern.compile("whatnot-process-([0-9]{1,18})-([0-9]{1,18})-[0-9]+\\.lock");
@@ -53,7 +53,7 @@ final class ProcessLock {
             }
             return evidenceOf(file);
         } catch (IOException | UnsupportedOperationException e) {
-            release();
+            release(false);
             return "";
         }
     }
@@ -68,12 +68,13 @@ final class ProcessLock {
         }
     }
 
-    /** A process must not open its own files, because closing one would free its lock. */
+    /** In a container, this process may have the id of the one before it. */
     private boolean isFree(String name) {
         Matcher parts = NAME.matcher(name);
         if (!parts.matches()
                 || ProcessHandle.of(Long.parseLong(parts.group(1)))
-                        .filter(process -> startOf(process) == Long.parseLong(parts.group(2)))
+                        .filter(process -> !process.equals(ProcessHandle.current())
+                                || startOf(process) == Long.parseLong(parts.group(2)))
                         .isPresent()
                 || !Files.isRegularFile(folder.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
             return false;
@@ -95,11 +96,11 @@ final class ProcessLock {
                 + " " + system();
     }
 
-    /** Linux names each of its runs. Elsewhere the hardware's addresses tell a machine from its clone. */
+    /** Linux names each of its runs, and each space of process ids. Elsewhere the hardware's addresses tell a machine from its clone. */
     private static String system() throws IOException {
         Path bootId = Path.of("/proc/sys/kernel/random/boot_id");
         if (Files.isReadable(bootId)) {
-            return Files.readString(bootId).strip();
+            return Files.readString(bootId).strip() + " " + Files.readSymbolicLink(Path.of("/proc/self/ns/pid"));
         }
         long sum = 0;
         for (NetworkInterface each : NetworkInterface.networkInterfaces().toList()) {
@@ -118,11 +119,11 @@ final class ProcessLock {
                 .forEach(old -> old.getKey().delete());
     }
 
-    /** The file goes first, because the process lives on. */
-    synchronized void release() {
+    /** @param keepsProof whether the file stays, so that it proves the end of the process later */
+    synchronized void release(boolean keepsProof) {
         isClosed = true;
         try {
-            if (file != null) {
+            if (file != null && !keepsProof) {
                 Files.deleteIfExists(file);
             }
             if (channel != null) {

@@ -363,4 +363,43 @@ class FenceTest {
         assertThat(world.settle()).isLessThan(6_000);
         assertThat(world.generation().firstRevision()).isEqualTo(epoch);
     }
+
+    /** Nothing tells the newcomer that the record is old, so both serve until the next renewal. */
+    @Test
+    void theClusterWithDataWinsIfARestoredRecordLetsANewcomerBeginTheSameGeneration() {
+        World world = with(1);
+        world.hasHolders = false;
+        world.running().forEach(SimulatedInstance::stop);
+        world.pass(5_000);
+        String dump = world.store.record().text();
+        world.settledWith(1).pass(5_000);
+        Generation before = world.generation();
+
+        world.lies = true;
+        world.table.empty();
+        world.store.set(dump);
+        SimulatedInstance newcomer = world.start();
+        world.passUntil(newcomer.seat::serves);
+        assertThat(world.passUntil(() -> !newcomer.seat.serves())).isLessThan(9_000);
+        world.settle();
+        assertThat(world.generation()).isEqualTo(before);
+    }
+
+    @Test
+    void aGenerationWhoseRecordAFailoverHasLostDoesNotServeAgainAfterItsSuccessor() {
+        World world = with(1);
+        world.running().forEach(SimulatedInstance::kill);
+        String lagging = world.store.record().text();
+        SimulatedInstance lost = world.settledWith(1).leader().orElseThrow();
+        world.lies = true;
+        lost.reachesPlatform = false;
+        lost.side = 1;
+        world.store.set(lagging);
+        SimulatedInstance next = world.start();
+        world.passUntil(next::isReady);
+
+        lost.reachesPlatform = true;
+        world.pass(10_000);
+        assertThat(world.running().filter(it -> it.seat.serves())).containsExactly(next);
+    }
 }

@@ -2,20 +2,19 @@ package io.whatnot.node.members.elastic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whatnot.core.engine.base.ReplicatedLog.SessionKey;
-import io.whatnot.core.model.Secret;
 import io.whatnot.core.state.rules.TtlBounds;
 import org.junit.jupiter.api.Test;
 
 /** Instances of a database die on a machine that can prove it. */
 final class ProvenCrashTest {
-    private static final SessionKey VISITOR = new SessionKey(new Secret(1, 2));
 
-    private final World world = World.ofDatabase(1).settledWith(1);
-    private final SimulatedInstance first = world.leader().orElseThrow();
+    private final World world = World.ofDatabase(1);
+    private final SimulatedInstance first;
 
     ProvenCrashTest() {
         world.proves = true;
+        world.hasHolders = false;
+        first = world.settledWith(1).leader().orElseThrow();
     }
 
     /** Returns the time of the recovery. */
@@ -31,7 +30,6 @@ final class ProvenCrashTest {
         first.openSession();
         world.pass(100);
         assertThat(first.seat.owner.admits(first.session)).isTrue();
-        world.hasHolders = false;
 
         assertThat(killAllAndStartOne()).isZero();
     }
@@ -39,11 +37,11 @@ final class ProvenCrashTest {
     @Test
     void anotherClientGetsASessionOnlyWhenTheRecordKnowsOfIt() {
         world.isPlatformUp = false;
-        assertThat(first.seat.owner.admits(VISITOR)).isFalse();
+        assertThat(first.seat.owner.admits(World.VISITOR)).isFalse();
         world.pass(3_000);
-        assertThat(first.seat.owner.admits(VISITOR)).isFalse();
+        assertThat(first.seat.owner.admits(World.VISITOR)).isFalse();
         world.isPlatformUp = true;
-        world.passUntil(() -> first.seat.owner.admits(VISITOR));
+        world.passUntil(() -> first.seat.owner.admits(World.VISITOR));
 
         assertThat(killAllAndStartOne()).isEqualTo(TtlBounds.USUAL_MILLIS);
     }
@@ -57,7 +55,6 @@ final class ProvenCrashTest {
         assertThat(killAllAndStartOne()).isEqualTo(TtlBounds.USUAL_MILLIS);
 
         world.pass(25_000);
-        world.hasHolders = false;
         assertThat(killAllAndStartOne()).isZero();
     }
 

@@ -228,7 +228,8 @@ final class SimulatedSeat implements Seat {
 
     /** Its members still change then, but no client sees anything of it. */
     private boolean isFenced() {
-        return !owner.whyFenced().isEmpty();
+        return (world.hasHolders && !owner.admits(World.VISITOR))
+                || !owner.whyFenced().isEmpty();
     }
 
     private Stream<SimulatedSeat> reached() {

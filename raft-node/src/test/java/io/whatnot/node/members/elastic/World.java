@@ -6,6 +6,7 @@ import com.google.common.collect.Sets;
 import io.whatnot.core.engine.VirtualScheduler;
 import io.whatnot.core.engine.base.ReplicatedLog.SessionKey;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.Secret;
 import io.whatnot.node.members.elastic.base.Generations;
 import io.whatnot.node.members.elastic.seat.Generation;
 import io.whatnot.node.members.elastic.seat.MemberId;
@@ -34,6 +35,9 @@ final class World {
         TRUSTED_LIST,
         LIST
     }
+
+    /** The client of another process that {@link #hasHolders} stands for. */
+    static final SessionKey VISITOR = new SessionKey(new Secret(1, 2));
 
     static final long ROUND_MILLIS = 100;
     private static final long BEGINNING = Instant.parse("2027-03-01T10:00:00Z").toEpochMilli();

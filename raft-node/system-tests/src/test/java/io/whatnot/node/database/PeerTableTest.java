@@ -351,4 +351,14 @@ final class PeerTableTest extends Directories {
         assertThat(directory.endpoints()).containsExactly(OWN);
         assertThat(database.column("name", "1 = 1")).containsExactlyInAnyOrder("record", "secret", OWN);
     }
+
+    @Test
+    void aRecordThatIsThereTwiceNamesTheKey() throws Exception {
+        database.run("create table TABLE (cluster_name varchar(63), name varchar(300), version bigint, content text)");
+        database.run("insert into TABLE values ('shop', 'record', 1, 'x'), ('shop', 'record', 1, 'x')");
+        RecordStore record = recordOf(open(database.pool()));
+
+        assertThatThrownBy(() -> record.replace(record.read().orElseThrow(), "y"))
+                .hasMessageContaining("lacks the primary key");
+    }
 }

@@ -30,4 +30,14 @@ public final class Generations {
     public static long atFounding(long topRevision, long timeOfDay) {
         return Math.max(topRevision + (1L << 32), Epochs.clockFloor(timeOfDay));
     }
+
+    /**
+     * The number of a generation that follows the record's after a loss. A restored record can get a second successor with the same
+     * revisions, and the higher number must then be that of the one that may serve. After the fence, that is the later one. Otherwise
+     * the earlier one may still run, with the data and the higher tokens.
+     */
+    public static long numberAfter(Generation recorded, boolean isAfterFence, long timeOfDay) {
+        long seconds = timeOfDay / 1_000;
+        return recorded.number() + Math.max(1, (1L << 32) + (isAfterFence ? seconds : -seconds));
+    }
 }

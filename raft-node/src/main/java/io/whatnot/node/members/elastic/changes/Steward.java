@@ -73,7 +73,7 @@ public final class Steward {
     private long lookedAt;
     private boolean isClosed;
 
-    /** @param changed runs when the members have changed */
+    /** @param changed runs when the members or the record have changed */
     public Steward(
             Loop loop,
             ThisInstance self,
@@ -101,7 +101,7 @@ public final class Steward {
                         generation,
                         term,
                         others.directory().isPresent(),
-                        () -> loop.execute(this::act));
+                        () -> loop.execute(changed));
         this.sweeper = new Sweeper(loop, others, checkIns, id.endpoint());
         this.begunAt = loop.now();
         this.notBefore = loop.now();

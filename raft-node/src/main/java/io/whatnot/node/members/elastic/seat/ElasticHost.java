@@ -14,7 +14,7 @@ import java.nio.file.Path;
 public final class ElasticHost implements Host {
     /** What to do if one of an instance's ports can't be used. */
     public static final String PORT_REMEDY = "An instance needs the port of its address and the next one. Set"
-            + " WHATNOT_ADDRESS to host:port, with a host of this machine where both are free";
+            + " WHATNOT_ADDRESS to host:port, with a host of this machine where both are free. Behind published ports, set listen.client and listen.raft";
 
     /** Elastic and other nodes refuse each other, because they give different names for their cluster. */
     private static final String SUFFIX = RaftRpcServer.ELASTIC;

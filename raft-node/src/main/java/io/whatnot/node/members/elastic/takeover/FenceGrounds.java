@@ -47,6 +47,11 @@ final class FenceGrounds implements Grounds {
                 .toArray(CompletableFuture<?>[]::new));
     }
 
+    @Override
+    public boolean isAfterFence() {
+        return watch.hasRunOut(fenceMillis);
+    }
+
     /** Any sign of another instance counts against the record, which may have been restored. */
     @Override
     public boolean provesNoHolder(ReachedInstances reached) {
@@ -73,7 +78,7 @@ final class FenceGrounds implements Grounds {
             return "the table has no record of the cluster, as at its very first start. The cluster begins unless a running one writes its record within "
                     + ReadableDuration.ofMillis(FenceTime.firstStartMillis(fenceMillis));
         }
-        if (watch.hasRunOut(fenceMillis)) {
+        if (isAfterFence()) {
             return "";
         }
         String stranger = voters.ofOtherService(voter -> false);

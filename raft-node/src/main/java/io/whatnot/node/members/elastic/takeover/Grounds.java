@@ -22,6 +22,11 @@ interface Grounds {
         return false;
     }
 
+    /** Whether the record has stood still for so long that no leader serves, also none that it does not name. */
+    default boolean isAfterFence() {
+        return false;
+    }
+
     /** Whether all who could count on a lease are proven dead, so that no recovery is needed. */
     default boolean provesNoHolder(ReachedInstances reached) {
         return false;

@@ -188,7 +188,9 @@ final class Succession {
     /** Without a record, the time of day keeps two generations from having the same number. */
     private Generation withLoss(@Nullable Generation ending, long topRevision, long recoveryMillis) {
         long now = loop.timeOfDay();
-        long number = Math.max(ending == null ? 1 : ending.number() + 1, records == null ? now : 0);
+        long number = ending != null && records != null
+                ? Generations.numberAfter(ending, grounds.isAfterFence(), now)
+                : Math.max(ending == null ? 1 : ending.number() + 1, records == null ? now : 0);
         return ending == null
                 ? new Generation(
                         random.nextLong() | 1, number, Generations.atFounding(topRevision, now), recoveryMillis)
