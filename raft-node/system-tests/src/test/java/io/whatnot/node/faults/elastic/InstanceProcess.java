@@ -79,9 +79,9 @@ final class InstanceProcess {
         pool.setUsername("shop");
         pool.setPassword("test");
         pool.setMaximumPoolSize(6);
-        if (!arguments[5].startsWith("jdbc:h2")) {
-            // Or an attempt that a failover has swallowed keeps the pool from connecting for 30 s.
-            pool.setConnectionTimeout(5_000);
+        if (arguments[5].startsWith("jdbc:postgresql")) {
+            // As docs/elastic.md asks. Without it, one attempt that a failover has swallowed blocks the pool for ever.
+            pool.addDataSourceProperty("loginTimeout", "5");
         }
         return Peers.jdbc(pool).table(TABLE).fenceAfter(FENCE);
     }
