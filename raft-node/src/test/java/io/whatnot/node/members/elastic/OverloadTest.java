@@ -116,4 +116,33 @@ final class OverloadTest {
         world.settle();
         assertThat(world.losses).isZero();
     }
+
+    @Test
+    void aLearnerThatIsLateJustWhenTheFenceEndsKeepsTheData() {
+        World world = with(6, true, 1);
+        world.voters().forEach(SimulatedInstance::kill);
+        SimulatedInstance learner = world.running().findAny().orElseThrow();
+        world.start();
+        world.pass(18_000);
+
+        learner.pause(9_000);
+        world.settle();
+        assertThat(world.lostWrites).isZero();
+    }
+
+    @Test
+    void theSurvivorOfVerySlowAnswersDoesNotWaitForTheSilentForEver() {
+        World world = with(3, true, 1);
+        SimulatedInstance survivor = world.voters().stream()
+                .filter(it -> !it.seat.serves())
+                .findAny()
+                .orElseThrow();
+        for (long millis : List.of(2_800, 5_000)) {
+            world.answerMillis = millis;
+            world.pass(12_000);
+        }
+        world.running().filter(it -> it != survivor).forEach(it -> it.pause(600_000));
+
+        assertThat(world.passUntil(survivor.seat::serves)).isLessThan(35_000);
+    }
 }

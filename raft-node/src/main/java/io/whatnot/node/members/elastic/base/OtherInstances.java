@@ -38,6 +38,9 @@ public final class OtherInstances {
     /** How long a round waits for a report, unless answers are slow. */
     private static final long ASK_MILLIS = 1_000;
 
+    /** A takeover distrusts what it has seen if its rounds are far apart. */
+    private static final long ASK_MILLIS_MAX = 4_000;
+
     /** A check-in that fails begins a search, which a starved machine can't afford. */
     public static final long CHECK_IN_MILLIS = 3_000;
 
@@ -255,7 +258,7 @@ public final class OtherInstances {
     }
 
     private CompletableFuture<Answer> inTime(Request request) {
-        long millis = roundTrips.patience(ASK_MILLIS);
+        long millis = Math.min(ASK_MILLIS_MAX, roundTrips.patience(ASK_MILLIS));
         CompletableFuture<Answer> answer = request.answer.copy();
         Scheduler.Timer limit = loop.after(
                 Math.max(0, request.sentAt + millis - loop.now()),

@@ -23,11 +23,11 @@ public final class RoundTrips {
     }
 
     public long slowestMillis() {
-        return slowestMillis;
+        return loop.now() - slowestAt < 2 * REMEMBER_MILLIS ? slowestMillis : 0;
     }
 
     /** The usual time for an answer, or more while answers are slow. */
     public long patience(long usualMillis) {
-        return Math.max(usualMillis, 2 * slowestMillis);
+        return Math.max(usualMillis, 2 * slowestMillis());
     }
 }

@@ -1,5 +1,6 @@
 package io.whatnot.node.members.elastic.search;
 
+import com.google.common.collect.Sets;
 import io.whatnot.node.members.elastic.base.Absence;
 import io.whatnot.node.members.elastic.base.ClusterRecord;
 import io.whatnot.node.members.elastic.base.DirectoryView;
@@ -175,7 +176,7 @@ public final class Search {
         return self.replica() == Report.Replica.NONE ? sample(members, 1) : members;
     }
 
-    /** A leader is among the voters of the record. Others are asked only if it names none, because each costs a connection. */
+    /** A leader is among the voters of the record. Others are asked only if those may be gone, because each costs a connection. */
     private Set<String> named(CompletableFuture<Records.Read> read) {
         Set<String> named = new TreeSet<>(self.knownEndpoints());
         ClusterRecord record =
@@ -184,6 +185,8 @@ public final class Search {
             named.addAll(sample(listed, mayHaveMembers || others.directory().isPresent() ? 1 : SAMPLE));
         } else {
             record.voters().forEach(voter -> named.add(voter.id().endpoint()));
+            named.addAll(sample(
+                    Sets.difference(listed, named), mayHaveMembers || loop.now() - begunAt < ELECTION_MILLIS ? 0 : 1));
         }
         return named;
     }

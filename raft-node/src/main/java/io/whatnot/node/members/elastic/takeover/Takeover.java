@@ -167,11 +167,7 @@ public final class Takeover {
         }
         ReachedInstances reached = ReachedInstances.of(self.report(), some);
         Grounds grounds = records == null ? byTime : byRecord(record, listed, reached);
-        if (record != null
-                && !record.isProvisional()
-                && others.directory().isPresent()
-                && watch.workingMillis() >= OUTSIDE_MILLIS
-                && reached.generation().isEmpty()) {
+        if (isOutside(record, reached)) {
             self.seesClusterFromOutside();
         }
         boolean losesNothing = record != null && reached.meetsEveryMajority(record.generation());
@@ -181,6 +177,14 @@ public final class Takeover {
                 .thenCompose(all -> requireGrounds(grounds, record, all))
                 .thenCompose(all -> succession(read, grounds).execute(all))
                 .thenApply(done -> "");
+    }
+
+    private boolean isOutside(@Nullable ClusterRecord record, ReachedInstances reached) {
+        return record != null
+                && !record.isProvisional()
+                && others.directory().isPresent()
+                && watch.workingMillis() >= OUTSIDE_MILLIS
+                && reached.generation().isEmpty();
     }
 
     /** Why this instance leaves a takeover to others for now; empty if it does not. */
