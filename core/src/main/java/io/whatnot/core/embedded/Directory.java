@@ -29,8 +29,9 @@ public interface Directory extends Platform {
      * @param entries by endpoint, with the caller
      * @param recordVersion changes with each write of the record; 0 if there is none
      * @param wasMissing whether the caller was not on the list
+     * @param incarnation changes when the directory is restored from a dump; empty if unknown
      */
-    record Listing(Map<String, Entry> entries, long recordVersion, boolean wasMissing) {}
+    record Listing(Map<String, Entry> entries, long recordVersion, boolean wasMissing, String incarnation) {}
 
     /** Writes the caller's entry with this random number, and reads the list. */
     Listing enter(long nonce, boolean isOutsider) throws IOException;

@@ -1,5 +1,6 @@
 package io.whatnot.client.internal.peers;
 
+import java.util.Optional;
 import java.util.Set;
 
 /** What differs between databases. */
@@ -24,5 +25,24 @@ record Dialect(String product) {
     /** PostgreSQL restores the rows of a dump before its key, and a row of ours would then be there twice. This fails without the key. */
     String onlyWithKey(String insert) {
         return product.equals("PostgreSQL") ? insert + " on conflict (cluster_name, name) do nothing" : insert;
+    }
+
+    /** Selects something of the table with a given name that no dump carries; empty if there is no such thing. */
+    Optional<String> incarnation() {
+        return switch (product) {
+            case "PostgreSQL" -> Optional.of("select relfilenode from pg_class where oid = to_regclass(?)");
+            case "MySQL", "MariaDB" ->
+                Optional.of(
+                        "select unix_timestamp(create_time) from information_schema.tables where table_name = ? and table_schema = coalesce(nullif(?, ''), database())");
+            default -> Optional.empty();
+        };
+    }
+
+    /** The parameters of that statement. */
+    Object[] partsOf(String table) {
+        int dot = table.indexOf('.');
+        return product.equals("PostgreSQL")
+                ? new Object[] {table}
+                : new Object[] {table.substring(dot + 1), table.substring(0, Math.max(0, dot))};
     }
 }

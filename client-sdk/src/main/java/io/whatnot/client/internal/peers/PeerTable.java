@@ -220,6 +220,13 @@ final class PeerTable {
                 + creation();
     }
 
+    /** Changes when the table is created again; empty if the database does not tell. Call it after another statement. */
+    String incarnation() throws IOException {
+        Dialect dialect = connection.dialect();
+        Optional<String> sql = dialect.incarnation();
+        return sql.isEmpty() ? "" : String.join(" ", texts(any -> sql.get(), dialect.partsOf(table)));
+    }
+
     /** Those with a table of this name. */
     private List<String> schemas() throws IOException {
         return texts(

@@ -364,7 +364,7 @@ class FenceTest {
         assertThat(world.generation().firstRevision()).isEqualTo(epoch);
     }
 
-    /** Nothing tells the newcomer that the record is old, so both serve until the next renewal. */
+    /** If only rows are rolled back, nothing tells the newcomer that the record is old, so both serve until the next renewal. */
     @Test
     void theClusterWithDataWinsIfARestoredRecordLetsANewcomerBeginTheSameGeneration() {
         World world = with(1);
@@ -401,5 +401,25 @@ class FenceTest {
         lost.reachesPlatform = true;
         world.pass(10_000);
         assertThat(world.running().filter(it -> it.seat.serves())).containsExactly(next);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDumpOfAStoppedOrKilledClusterLetsNoNewcomerBeginASecondOne(boolean wasKilled) {
+        World world = with(1);
+        world.proves = true;
+        world.running().forEach(wasKilled ? SimulatedInstance::kill : SimulatedInstance::stop);
+        world.pass(5_000);
+        String dump = world.store.record().text();
+        world.settledWith(1).pass(5_000);
+        Generation before = world.generation();
+
+        world.table.empty();
+        world.table.incarnation = "restored";
+        world.store.set(dump);
+        world.start();
+        world.settle();
+        assertThat(world.generation()).isEqualTo(before);
+        assertThat(world.losses).as("only that of the first cluster").isOne();
     }
 }

@@ -22,9 +22,10 @@ record SimulatedDirectory(SimulatedInstance instance, SimulatedTable table) impl
         return instance.endpoint;
     }
 
-    /** It takes two statements in a database. */
+    /** It takes three statements in a database. */
     @Override
     public Listing enter(long nonce, boolean isOutsider) throws IOException {
+        instance.requirePlatform();
         instance.requirePlatform();
         instance.requirePlatform();
         Entry entry = new Entry(++table.writes, 0, isOutsider);
@@ -32,7 +33,8 @@ record SimulatedDirectory(SimulatedInstance instance, SimulatedTable table) impl
         return new Listing(
                 new TreeMap<>(Maps.transformValues(table.rows, SimulatedTable.Row::entry)),
                 table.store.version(),
-                wasMissing);
+                wasMissing,
+                table.incarnation);
     }
 
     @Override

@@ -12,6 +12,7 @@ final class SimulatedTable {
     final SimulatedStore store;
     long writes;
     int newSecrets;
+    String incarnation = "first";
 
     SimulatedTable(SimulatedStore store) {
         this.store = store;

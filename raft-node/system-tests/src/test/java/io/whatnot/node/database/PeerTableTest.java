@@ -26,6 +26,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -360,5 +361,20 @@ final class PeerTableTest extends Directories {
 
         assertThatThrownBy(() -> record.replace(record.read().orElseThrow(), "y"))
                 .hasMessageContaining("lacks the primary key");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "database.url", matches = ".+")
+    void aTableGetsAnotherIncarnationOnlyWhenItIsCreatedAgain() throws Exception {
+        JdbcDirectory directory = open(database.pool());
+        String first = directory.enter(1, false).incarnation();
+        // MySQL's has whole seconds.
+        await().during(Duration.ofMillis(1_100))
+                .until(() -> directory.enter(1, false).incarnation().equals(first));
+
+        database.run("drop table TABLE");
+        assertThat(open(database.pool()).enter(1, false).incarnation())
+                .matches("[0-9]+")
+                .isNotEqualTo(first);
     }
 }

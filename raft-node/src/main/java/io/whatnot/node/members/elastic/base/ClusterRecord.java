@@ -16,6 +16,7 @@ import java.util.List;
  * @param topRevision the next epoch must begin above this revision
  * @param hasSoleHolder see {@link SoleHolder}
  * @param isProvisional whether its only voter is an {@linkplain ThisInstance#isOutsider outsider}
+ * @param incarnation that of the directory in which it was written; empty if unknown
  */
 public record ClusterRecord(
         long serial,
@@ -26,7 +27,8 @@ public record ClusterRecord(
         long topRevision,
         List<MemberProcess> voters,
         boolean hasSoleHolder,
-        boolean isProvisional) {
+        boolean isProvisional,
+        String incarnation) {
     private static final int FORMAT = 1;
 
     public ClusterRecord {
@@ -59,7 +61,8 @@ public record ClusterRecord(
                 topRevision,
                 List.of(),
                 false,
-                isProvisional);
+                isProvisional,
+                incarnation);
     }
 
     public String text() {
@@ -74,6 +77,7 @@ public record ClusterRecord(
                         .setTopRevision(topRevision)
                         .setSoleHolder(hasSoleHolder)
                         .setProvisional(isProvisional)
+                        .setIncarnation(incarnation)
                         .addAllVoters(voters.stream().map(Messages::of).toList()));
     }
 
@@ -91,7 +95,8 @@ public record ClusterRecord(
                         stored.getTopRevision(),
                         stored.getVotersList().stream().map(Messages::read).toList(),
                         stored.getSoleHolder(),
-                        stored.getProvisional());
+                        stored.getProvisional(),
+                        stored.getIncarnation());
             }
         } catch (TextFormat.ParseException | IllegalArgumentException e) {
             throw new IOException(

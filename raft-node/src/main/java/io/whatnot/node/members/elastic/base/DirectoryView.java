@@ -71,6 +71,11 @@ public final class DirectoryView {
         listing.entries().forEach((endpoint, entry) -> calls.peerPorts().set(endpoint, entry.peerPort()));
     }
 
+    /** As of the latest listing; empty if unknown. */
+    public String incarnation() {
+        return latest == null ? "" : latest.incarnation();
+    }
+
     /** For how long the directory has worked, and has kept this instance's entry. */
     public long intactMillis() {
         return listedSince == null ? 0 : loop.now() - listedSince;

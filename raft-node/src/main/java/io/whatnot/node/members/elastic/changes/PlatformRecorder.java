@@ -3,6 +3,7 @@ package io.whatnot.node.members.elastic.changes;
 import com.google.common.collect.Sets;
 import io.whatnot.core.state.rules.TtlBounds;
 import io.whatnot.node.members.elastic.base.ClusterRecord;
+import io.whatnot.node.members.elastic.base.DirectoryView;
 import io.whatnot.node.members.elastic.base.Fence;
 import io.whatnot.node.members.elastic.base.Generations;
 import io.whatnot.node.members.elastic.base.Loop;
@@ -35,7 +36,7 @@ final class PlatformRecorder implements Recorder {
     private final Records records;
     private final Generation generation;
     private final long term;
-    private final boolean hasDirectory;
+    private final @Nullable DirectoryView directory;
     private final Runnable changed;
     private final Trouble trouble;
 
@@ -59,14 +60,14 @@ final class PlatformRecorder implements Recorder {
             Records records,
             Generation generation,
             long term,
-            boolean hasDirectory,
+            @Nullable DirectoryView directory,
             Runnable changed) {
         this.loop = loop;
         this.self = self;
         this.records = records;
         this.generation = generation;
         this.term = term;
-        this.hasDirectory = hasDirectory;
+        this.directory = directory;
         this.changed = changed;
         this.trouble = new Trouble(
                 loop, problem -> LOG.warn("the cluster's record can't be written: {}. {}", problem, consequence()));
@@ -244,8 +245,9 @@ final class PlatformRecorder implements Recorder {
                         .map(voter ->
                                 voter.isKnown() ? voter : processOf(voter.id()).orElse(voter))
                         .toList(),
-                hasDirectory && wanted.size() == 1 && self.soleHolder().claim(),
-                self.isOutsider());
+                directory != null && wanted.size() == 1 && self.soleHolder().claim(),
+                self.isOutsider(),
+                directory == null ? "" : directory.incarnation());
     }
 
     private void refuseWaiting() {

@@ -100,7 +100,7 @@ public final class Steward {
                         records,
                         generation,
                         term,
-                        others.directory().isPresent(),
+                        others.directory().orElse(null),
                         () -> loop.execute(changed));
         this.sweeper = new Sweeper(loop, others, checkIns, id.endpoint());
         this.begunAt = loop.now();

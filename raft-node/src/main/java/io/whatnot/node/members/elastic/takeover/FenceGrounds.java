@@ -1,6 +1,5 @@
 package io.whatnot.node.members.elastic.takeover;
 
-import io.whatnot.core.embedded.FenceTime;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.wire.StreamFailure.Reason;
 import io.whatnot.node.members.elastic.base.ClusterRecord;
@@ -63,21 +62,8 @@ final class FenceGrounds implements Grounds {
                 && silent(reached).findAny().isEmpty();
     }
 
-    /** A cluster whose table was emptied writes its record again with its next renewal. */
-    private boolean mayBeJustEmptied() {
-        return voters.record() == null
-                && others.directory()
-                        .filter(it -> Math.min(it.intactMillis(), watch.stillMillis())
-                                < FenceTime.firstStartMillis(fenceMillis))
-                        .isPresent();
-    }
-
     @Override
     public String objection(ReachedInstances reached) {
-        if (mayBeJustEmptied()) {
-            return "the table has no record of the cluster, as at its very first start. The cluster begins unless a running one writes its record within "
-                    + ReadableDuration.ofMillis(FenceTime.firstStartMillis(fenceMillis));
-        }
         if (isAfterFence()) {
             return "";
         }

@@ -7,6 +7,7 @@ import io.whatnot.core.state.rules.TtlBounds;
 import io.whatnot.core.wire.ClusterId;
 import io.whatnot.node.members.elastic.base.Absence;
 import io.whatnot.node.members.elastic.base.ClusterRecord;
+import io.whatnot.node.members.elastic.base.DirectoryView;
 import io.whatnot.node.members.elastic.base.Generations;
 import io.whatnot.node.members.elastic.base.Loop;
 import io.whatnot.node.members.elastic.base.Messages;
@@ -146,7 +147,8 @@ final class Succession {
                 Math.max(top, next.firstRevision()),
                 List.of(heir.process()),
                 false,
-                self.isOutsider());
+                self.isOutsider(),
+                others.directory().map(DirectoryView::incarnation).orElse(""));
         return store.replace(read, record).thenCompose(isWritten -> {
             if (!isWritten) {
                 throw overtaken();

@@ -4,6 +4,7 @@ import io.whatnot.core.embedded.FenceTime;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.node.members.elastic.base.Absence;
 import io.whatnot.node.members.elastic.base.ClusterRecord;
+import io.whatnot.node.members.elastic.base.DirectoryView;
 import io.whatnot.node.members.elastic.base.Fence;
 import io.whatnot.node.members.elastic.base.Generations;
 import io.whatnot.node.members.elastic.base.Loop;
@@ -171,12 +172,33 @@ public final class Takeover {
             self.seesClusterFromOutside();
         }
         boolean losesNothing = record != null && reached.meetsEveryMajority(record.generation());
+        String doubt = losesNothing ? "" : doubtOfTable(record);
+        if (!doubt.isEmpty()) {
+            return CompletableFuture.completedFuture(doubt);
+        }
         return requireGrounds(grounds, record, reached)
                 .thenApply(allowed -> require(whoComesFirst(record, reached), reached))
                 .thenCompose(allowed -> survey(listed, grounds.concerned(), losesNothing))
                 .thenCompose(all -> requireGrounds(grounds, record, all))
                 .thenCompose(all -> succession(read, grounds).execute(all))
                 .thenApply(done -> "");
+    }
+
+    /** A running cluster whose table was emptied or restored writes its record again with its next renewal. */
+    private String doubtOfTable(@Nullable ClusterRecord record) {
+        DirectoryView directory = others.directory().orElse(null);
+        long millis = FenceTime.firstStartMillis(self.fence().millis());
+        if (directory == null
+                || Math.min(directory.intactMillis(), watch.stillMillis()) >= millis
+                || (record != null
+                        && (record.incarnation().isEmpty()
+                                || record.incarnation().equals(directory.incarnation())))) {
+            return "";
+        }
+        return (record == null
+                        ? "the table has no record of the cluster, as at its very first start"
+                        : "the cluster's record seems to come from a dump")
+                + ". A running cluster gets " + ReadableDuration.ofMillis(millis) + " to write its own";
     }
 
     private boolean isOutside(@Nullable ClusterRecord record, ReachedInstances reached) {

@@ -14,6 +14,8 @@ record TableModel(Accident accident, @Nullable Rule without) {
     enum Accident {
         /** Again and again. The leader renews in each tick, which is all that the promise covers. */
         EMPTIED,
+        /** The same, with a dump whose record says that the cluster has stopped. */
+        RESTORED,
         /** The leader stays with the old primary, whose writes succeed when their time limit ends the wait for the standby. */
         FAILOVER,
         /** The newcomer's data source moves to a copy. */
@@ -27,6 +29,8 @@ record TableModel(Accident accident, @Nullable Rule without) {
         FIRST_WAITS(Accident.EMPTIED),
         /** It begins that wait again if its own row has vanished. */
         LOST_ROW_RESTARTS_WAIT(Accident.EMPTIED),
+        /** It also waits if the record is of another incarnation of the table. */
+        RESTORED_WAITS(Accident.RESTORED),
         /** A write that has reached its time limit has failed. */
         LATE_WRITE_FAILS(Accident.FAILOVER),
         /** The leader must find the newcomer's nonce. */
@@ -112,7 +116,7 @@ record TableModel(Accident accident, @Nullable Rule without) {
 
     private List<State> steps(State state) {
         List<State> steps = new ArrayList<>();
-        if (accident != Accident.EMPTIED || state.get(AGE) == 0) {
+        if ((accident != Accident.EMPTIED && accident != Accident.RESTORED) || state.get(AGE) == 0) {
             steps.add(tick(state.next("a tick passes")));
         }
         steps.add(happen(state.next(accident.name()).with(HAS_HAPPENED, 1)));
@@ -135,7 +139,7 @@ record TableModel(Accident accident, @Nullable Rule without) {
 
     private State happen(State next) {
         return switch (accident) {
-            case EMPTIED -> next.clear(HAS_RECORD, SAYS_SOLE, HAS_ROW, LEADER_SEES_NONCE);
+            case EMPTIED, RESTORED -> next.clear(HAS_RECORD, SAYS_SOLE, HAS_ROW, LEADER_SEES_NONCE);
             case COPIED -> has(Rule.FRESH_NONCE) ? next.clear(LEADER_SEES_NONCE) : next;
             case FAILOVER, KILLED -> next;
         };
@@ -161,7 +165,7 @@ record TableModel(Accident accident, @Nullable Rule without) {
         }
     }
 
-    /** A missing record has no version, so the newcomer can't tell whether one has come and gone. */
+    /** A missing or restored record looks the same each time, so the newcomer can't tell whether one has come and gone. */
     private void search(List<State> steps, State state) {
         boolean hasRecord = state.get(HAS_RECORD) == 1;
         boolean isNews = state.get(WATCH) == 0
@@ -179,7 +183,11 @@ record TableModel(Accident accident, @Nullable Rule without) {
         if (after(Accident.COPIED, state) && (looked.get(LEADER_SEES_NONCE) == 1 || !has(Rule.LEADER_FINDS_NONCE))) {
             steps.add(looked.next("it joins the leader").with(HAS_JOINED_STRANGER, 1));
         }
-        if (!hasRecord && looked.get(WATCH) > (has(Rule.FIRST_WAITS) ? FIRST_WAIT : 0)) {
+        if (!hasRecord
+                && looked.get(WATCH)
+                        > (has(accident == Accident.RESTORED ? Rule.RESTORED_WAITS : Rule.FIRST_WAITS)
+                                ? FIRST_WAIT
+                                : 0)) {
             steps.add(takeOver(looked.next("it takes itself for the first"), 0));
         }
         if (hasRecord && looked.get(WATCH) > FENCE) {

@@ -15,14 +15,15 @@ class TableModelTest {
         assertThat(result.violation()).isEmpty();
         assertThat(result.hasGranted())
                 .as("a new generation can begin")
-                .isEqualTo(accident != TableModel.Accident.EMPTIED);
+                .isEqualTo(accident != TableModel.Accident.EMPTIED && accident != TableModel.Accident.RESTORED);
     }
 
     @ParameterizedTest
     @EnumSource(TableModel.Rule.class)
     void aPromiseBreaksWithoutTheRule(TableModel.Rule rule) {
         String promise = switch (rule) {
-            case FIRST_WAITS, LOST_ROW_RESTARTS_WAIT, LATE_WRITE_FAILS, PROOF_OF_DEATH -> FenceModel.ONE_SERVES;
+            case FIRST_WAITS, RESTORED_WAITS, LOST_ROW_RESTARTS_WAIT, LATE_WRITE_FAILS, PROOF_OF_DEATH ->
+                FenceModel.ONE_SERVES;
             case LEADER_FINDS_NONCE, FRESH_NONCE -> TableModel.SAME_TABLE;
             case ONLY_SOLE_HOLDER, RECORD_BEFORE_SESSION, SOLE_AFTER_RECOVERY -> FenceModel.ONE_HOLDER;
         };
