@@ -30,6 +30,7 @@ final class SharedReadersTest {
             "Inputs",
             "CheckedFile",
             "Console",
+            "ProcessLock",
             "ProcessTree",
             "ProcessUsage",
             "RememberedUsers",
