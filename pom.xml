@@ -87,7 +87,7 @@
     <test.jvm.args></test.jvm.args>
     <tests.heap></tests.heap>
     <!-- JUnit tags; docs/testing.md says what runs these tests. -->
-    <tests.excluded>slow,faults,releases,thorough,benchmark</tests.excluded>
+    <tests.excluded>slow,database,faults,releases,thorough,benchmark</tests.excluded>
     <!-- So many JVMs run the test classes of a module side by side. -->
     <tests.jvms>1</tests.jvms>
     <!-- Slow classes should start early, so that short ones fill the gaps at the end. -->

@@ -20,6 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -90,6 +91,8 @@ final class PeerConnectionTest extends Directories {
 
     /** The server of scripts/checks/jdbc-peers names an absent standby, for which only this connection waits. */
     @Test
+    @Tag("database")
+    @Tag("postgresql")
     @EnabledIfSystemProperty(named = SERVER, matches = "jdbc:postgresql.*")
     void aWriteFailsWithoutTheSynchronousStandby() throws Exception {
         RecordStore.Version read = recordOf(leader(database.pool())).read().orElseThrow();
@@ -120,6 +123,7 @@ final class PeerConnectionTest extends Directories {
 
     /** One after another, the pool's tests of its idle connections would take 45 s, which is more than these attempts have. */
     @Test
+    @Tag("database")
     @EnabledIfSystemProperty(named = SERVER, matches = ".+")
     void itGetsPastAWholePoolOfSilentConnections() throws Exception {
         try (FaultyProxy proxy = new FaultyProxy()) {
@@ -142,6 +146,7 @@ final class PeerConnectionTest extends Directories {
     }
 
     @Test
+    @Tag("database")
     @EnabledIfSystemProperty(named = SERVER, matches = ".+")
     void thePoolDoesNotLendAConnectionAgainThatHasBecomeReadOnly() throws Exception {
         HikariDataSource pool = database.pool();

@@ -25,6 +25,7 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -364,6 +365,7 @@ final class PeerTableTest extends Directories {
     }
 
     @Test
+    @Tag("database")
     @EnabledIfSystemProperty(named = "database.url", matches = ".+")
     void aTableGetsAnotherIncarnationOnlyWhenItIsCreatedAgain() throws Exception {
         JdbcDirectory directory = open(database.pool());
