@@ -80,14 +80,14 @@ final class RoomGauge {
     }
 
     /**
-     * An ordinary collection can clear the canary too, and the old pool is usually full before one. But the collection before an
-     * error leaves it full. Only if another has followed, the peak must stand in for that. This uses no streams, whose classes might
-     * fail to load just now, and for good.
+     * An ordinary collection can clear the canary too, and the old pool is usually full before one, or even after a partial one. But
+     * an error follows a full collection that leaves it full. Only if another has followed, the peak must stand in for that. This uses
+     * no streams, whose classes might fail to load just now, and for good.
      */
     private static boolean wasFull(long collectionsBefore) {
+        long collections = fullCollections() - collectionsBefore;
         for (MemoryPoolMXBean pool : OLD_POOLS) {
-            if (isFull(pool.getCollectionUsage())
-                    || (fullCollections() - collectionsBefore > 1 && isFull(pool.getPeakUsage()))) {
+            if (collections > 0 && isFull(collections == 1 ? pool.getCollectionUsage() : pool.getPeakUsage())) {
                 return true;
             }
         }
