@@ -1,5 +1,6 @@
 package io.whatnot.node;
 
+import io.whatnot.core.embedded.NodeStarter;
 import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.wire.CurrentSecret;
 import io.whatnot.core.wire.TlsFiles;
@@ -43,7 +44,7 @@ final class InstanceNodes implements ElasticHost.Nodes {
             int levelMax,
             @Nullable CurrentSecret secret)
             throws IOException {
-        TemporaryFolder folder = TemporaryFolder.createIn(InstanceSettings.parentFolder(settings));
+        TemporaryFolder folder = TemporaryFolder.createIn(NodeStarter.temporaryFolder(settings));
         try {
             return new InstanceNodes(read(settings, folder.path()), folder, audit, levelMax, secret);
         } catch (IOException | RuntimeException | Error e) {

@@ -29,7 +29,7 @@ public interface Directory extends Platform {
      * @param entries by endpoint, with the caller
      * @param recordVersion changes with each write of the record; 0 if there is none
      * @param wasMissing whether the caller was not on the list
-     * @param incarnation changes when the directory is restored from a dump; empty if unknown
+     * @param incarnation changes whenever the directory may have gone back in time; empty if unknown
      */
     record Listing(Map<String, Entry> entries, long recordVersion, boolean wasMissing, String incarnation) {}
 

@@ -3,6 +3,7 @@ package io.whatnot.core.embedded;
 import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.platform.Platform;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -34,5 +35,11 @@ public interface NodeStarter {
             Map<String, String> settings, Platform platform, @Nullable Consumer<AuditRecord> audit) throws IOException {
         throw new IllegalStateException("the module io.whatnot:whatnot-raft-node on the class path is too old for an"
                 + " elastic cluster; use the same version for all modules of Whatnot");
+    }
+
+    /** The folder in which an instance makes its files: the setting {@code data}, or the JVM's temporary folder. */
+    static Path temporaryFolder(Map<String, String> settings) {
+        String data = settings.getOrDefault("data", "").strip();
+        return Path.of(data.isEmpty() ? System.getProperty("java.io.tmpdir") : data);
     }
 }

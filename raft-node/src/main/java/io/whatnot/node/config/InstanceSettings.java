@@ -30,12 +30,6 @@ public final class InstanceSettings {
 
     private InstanceSettings() {}
 
-    /** The folder in which the instance creates its own: the setting {@code data}, or the JVM's temporary folder. */
-    public static Path parentFolder(Map<String, String> settings) {
-        String data = settings.getOrDefault(Setting.DATA.key(), "").strip();
-        return Path.of(data.isEmpty() ? System.getProperty("java.io.tmpdir") : data);
-    }
-
     /** The time for leaving, in settings that {@link #read} has accepted; 0 if they name none. */
     public static long leaveMillis(Map<String, String> settings) {
         return LEAVE_RANGE.parse(settings.getOrDefault(LEAVE, "").strip()).orElse(0);

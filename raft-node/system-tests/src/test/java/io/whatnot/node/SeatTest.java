@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.whatnot.cache.CoherentCache;
 import io.whatnot.client.Consistency;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LossReason;
@@ -646,5 +647,19 @@ final class SeatTest {
         NodeConfig withHttp = InstanceSettings.read(settings, folder);
         assertThatThrownBy(() -> OptionalLibraries.require(withHttp, bare))
                 .hasMessageContainingAll("listen.http", "io.whatnot:whatnot-raft-node");
+    }
+
+    @Test
+    void neitherLocksNorCachesCountAsData() throws Exception {
+        Place one = new Place();
+        one.lead(FIRST);
+        Namespace app = one.connect().namespace("app");
+        app.lease("/job").acquire();
+        CoherentCache.in(app, "/caches/prices").build().invalidate(1);
+        assertThat(one.seat.hasData()).isFalse();
+
+        app.put("/flag", Value.NONE);
+        one.seat.seal();
+        assertThat(one.seat.hasData()).isTrue();
     }
 }

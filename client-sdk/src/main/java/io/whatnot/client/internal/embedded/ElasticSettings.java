@@ -5,7 +5,6 @@ import io.whatnot.client.internal.peers.JdbcPeers;
 import io.whatnot.client.internal.peers.UnknownAddressException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -55,12 +54,6 @@ final class ElasticSettings {
             settings.put(PEER_PORT, Integer.toString(address.peerPort()));
         }
         return settings;
-    }
-
-    /** The folder in which the node makes its own. */
-    static Path temporaryFolder(Map<String, String> settings) {
-        String data = settings.getOrDefault("data", "").strip();
-        return Path.of(data.isEmpty() ? System.getProperty("java.io.tmpdir") : data);
     }
 
     /** Whether the user leaves TLS open, in settings that have their defaults. */

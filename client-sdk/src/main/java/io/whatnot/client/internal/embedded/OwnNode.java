@@ -76,7 +76,7 @@ public final class OwnNode implements AutoCloseable {
                                 random,
                                 nanoTime,
                                 log,
-                                ElasticSettings.temporaryFolder(plan.settings())));
+                                NodeStarter.temporaryFolder(plan.settings())));
                 this.node = started.node();
                 this.directory = started.directory();
             } else {

@@ -27,13 +27,18 @@ record Dialect(String product) {
         return product.equals("PostgreSQL") ? insert + " on conflict (cluster_name, name) do nothing" : insert;
     }
 
-    /** Selects something of the table with a given name that no dump carries; empty if there is no such thing. */
+    /**
+     * Selects what no dump, snapshot or replica carries: the creation of the table with a given name, and the start of its server, which
+     * is in the upper bits of {@code uuid_short()}. Empty if the database has no such thing.
+     */
     Optional<String> incarnation() {
         return switch (product) {
-            case "PostgreSQL" -> Optional.of("select relfilenode from pg_class where oid = to_regclass(?)");
+            case "PostgreSQL" ->
+                Optional.of(
+                        "select concat(relfilenode, '-', extract(epoch from pg_postmaster_start_time())) from pg_class where oid = to_regclass(?)");
             case "MySQL", "MariaDB" ->
                 Optional.of(
-                        "select unix_timestamp(create_time) from information_schema.tables where table_name = ? and table_schema = coalesce(nullif(?, ''), database())");
+                        "select concat(unix_timestamp(create_time), '-', uuid_short() >> 24) from information_schema.tables where table_name = ? and table_schema = coalesce(nullif(?, ''), database())");
             default -> Optional.empty();
         };
     }

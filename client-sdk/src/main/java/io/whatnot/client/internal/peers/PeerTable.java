@@ -220,7 +220,7 @@ final class PeerTable {
                 + creation();
     }
 
-    /** Changes when the table is created again; empty if the database does not tell. Call it after another statement. */
+    /** Changes when the table is created again, and with each run of a server; empty if the database does not tell. Call it after another statement. */
     String incarnation() throws IOException {
         Dialect dialect = connection.dialect();
         Optional<String> sql = dialect.incarnation();

@@ -3,6 +3,9 @@ package io.whatnot.node.members.elastic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.node.members.elastic.seat.Generation;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,5 +76,35 @@ final class OutsiderTest {
         world.start();
         world.pass(100_000);
         assertThat(world.generation()).isEqualTo(its);
+    }
+
+    @Test
+    void itKeepsAClusterInWhichItHasStoredSomething() {
+        endService(false);
+        world.passUntil(laptop::isReady);
+        world.hasElements = true;
+        Generation its = world.generation();
+        SimulatedInstance late = world.start();
+        world.pass(100_000);
+
+        assertThat(world.generation()).isEqualTo(its);
+        assertThat(late.waitsFor()).contains("does not reach", laptop.seat.id.endpoint());
+    }
+
+    @Test
+    void theLeaderNamesItOnce() {
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        PrintStream usual = System.err;
+        SimulatedInstance other = world.start();
+        other.side = 2;
+        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+        try {
+            world.pass(60_000);
+        } finally {
+            System.setErr(usual);
+        }
+
+        assertThat(log.toString(StandardCharsets.UTF_8))
+                .containsOnlyOnce(other.seat.id.endpoint() + " uses this cluster's table, but does not reach");
     }
 }

@@ -150,6 +150,11 @@ final class SimulatedSeat implements Seat {
     }
 
     @Override
+    public boolean hasData() {
+        return world.hasElements;
+    }
+
+    @Override
     public boolean hasSession(SessionKey session) {
         return world.sessions.contains(session);
     }

@@ -93,6 +93,7 @@ final class World {
 
     private SimulatedSeat.Entry lastWrite;
     boolean hasHolders = true;
+    boolean hasElements;
     boolean isPlatformUp = true;
     boolean proves = true;
     boolean lies;

@@ -367,7 +367,7 @@ final class PeerTableTest extends Directories {
     @Test
     @Tag("database")
     @EnabledIfSystemProperty(named = "database.url", matches = ".+")
-    void aTableGetsAnotherIncarnationOnlyWhenItIsCreatedAgain() throws Exception {
+    void anIncarnationNamesTheCreationOfTheTableAndTheRunOfItsServer() throws Exception {
         JdbcDirectory directory = open(database.pool());
         String first = directory.enter(1, false).incarnation();
         // MySQL's has whole seconds.
@@ -376,7 +376,8 @@ final class PeerTableTest extends Directories {
 
         database.run("drop table TABLE");
         assertThat(open(database.pool()).enter(1, false).incarnation())
-                .matches("[0-9]+")
+                .matches("[0-9]+-[0-9.]{10,}")
+                .endsWith(first.substring(first.indexOf('-')))
                 .isNotEqualTo(first);
     }
 }

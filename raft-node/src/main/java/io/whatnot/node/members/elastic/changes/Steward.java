@@ -155,19 +155,22 @@ public final class Steward {
                 recorder.lookForRival();
             }
             if (self.isOutsider()) {
-                sweeper.lockedOut().ifPresent(this::giveWayTo);
+                sweeper.lockedOut().filter(other -> !self.seat().hasData()).ifPresent(this::giveWayTo);
             }
         }
     }
 
     /** An outsider is always alone. If the record can't be told, the fence frees it. */
     private void giveWayTo(String endpoint) {
-        LOG.warn(
-                "This instance gives up its cluster and the data, so that {} can begin one. The two don't reach each other, and this one has not reached the cluster before either.",
-                endpoint);
         close();
-        self.drop("it gives way");
-        var unused = Objects.requireNonNull(records).end(generation, true);
+        self.stopReplica();
+        if (!self.seat().hasData()) { // after a last write, it takes its own cluster over again
+            LOG.warn(
+                    "This instance gives up its empty cluster, so that {} can begin one. The two don't reach each other, and this one has not reached the cluster before either.",
+                    endpoint);
+            self.drop("it gives way");
+            var unused = Objects.requireNonNull(records).end(generation, true);
+        }
         changed.run();
     }
 

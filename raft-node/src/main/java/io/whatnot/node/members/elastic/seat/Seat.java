@@ -50,6 +50,9 @@ public interface Seat extends AutoCloseable {
     /** While writes are paused, a leader takes only requests that free resources or keep sessions alive. */
     void pauseWrites(boolean isPaused);
 
+    /** Whether its state has elements that outlast their sessions, other than those of caches. It may look at all. */
+    boolean hasData();
+
     /** Whether its state has this session. */
     boolean hasSession(SessionKey session);
 

@@ -156,7 +156,7 @@ final class Succession {
             original.ifPresent(this::partFrom);
             if (self.isOutsider()) {
                 LOG.warn(
-                        "This instance begins the cluster, although it has never reached the one before. Until another instance joins it, it gives up the cluster and its data for any that starts and can't reach it.");
+                        "This instance begins the cluster, although it has never reached the one before. While it is alone and has no data, it gives way to any instance that starts and can't reach it.");
             }
             Generation before = original.isPresent() ? null : ending;
             return tell(heir, before, next, 0, outcome(before, next));

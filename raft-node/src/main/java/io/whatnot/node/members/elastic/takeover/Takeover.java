@@ -197,7 +197,7 @@ public final class Takeover {
         }
         return (record == null
                         ? "the table has no record of the cluster, as at its very first start"
-                        : "the cluster's record seems to come from a dump")
+                        : "the database has restarted or was restored, so the cluster's record may be old")
                 + ". A running cluster gets " + ReadableDuration.ofMillis(millis) + " to write its own";
     }
 

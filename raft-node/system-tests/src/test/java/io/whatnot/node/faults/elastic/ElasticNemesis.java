@@ -43,8 +43,6 @@ final class ElasticNemesis {
 
     private static final Duration START = Duration.ofMinutes(3);
     private static final Duration SETTLED = Duration.ofSeconds(90);
-    /** See docs/elastic-rules.md#outsiders. */
-    private static final String GIVES_WAY = "gives up its cluster and the data, so that";
 
     static final String MARKER = "/marker";
     private static final int OVERLAP_ONE_IN = 4;
@@ -98,18 +96,13 @@ final class ElasticNemesis {
         Round round = new Round(stage, before, spared(before, drawn), casualties, new ConcurrentHashMap<>());
         say(drawn + " begin; " + before.leader() + " leads " + before.voters() + " of " + before.instances());
         Value marker = writeMarker(before);
-        boolean hadGivenWay = before.leader().hasPrinted(GIVES_WAY);
         long began = System.nanoTime();
         try (FenceSampler fence = new FenceSampler(stage)) {
             inflict(drawn, round);
             if (stage.fleet().staying().isEmpty()) {
                 say("starts " + stage.fleet().start());
             }
-            boolean mayLose = casualties.excuseALoss()
-                    || fence.allowsLoss()
-                    || (!hadGivenWay
-                            && before.instances().size() == 1
-                            && before.leader().hasPrinted(GIVES_WAY));
+            boolean mayLose = casualties.excuseALoss() || fence.allowsLoss();
             awaitStarts();
             long healed = System.nanoTime();
             awaitWrite(mayLose ? WRITABLE_AFTER_A_LOSS : WRITABLE);
