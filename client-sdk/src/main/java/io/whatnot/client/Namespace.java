@@ -149,6 +149,16 @@ public interface Namespace {
         throw Unimplemented.method(this, "Namespace.rateLimiter(String, int, Duration)");
     }
 
+    /** Messages to all processes; see {@link Topic}. Sends no request. */
+    default Topic<Value> topic(String path) {
+        throw Unimplemented.method(this, "Namespace.topic(String)");
+    }
+
+    /** Like {@link #topic(String)}, for objects. */
+    default <V> Topic<V> topic(String path, Codec<V> codec) {
+        throw Unimplemented.method(this, "Namespace.topic(String, Codec)");
+    }
+
     /** A latch for all processes. It opens when they have counted it down this number of times; with 0 it is open. */
     default ClusterLatch latch(String path, long count) {
         throw Unimplemented.method(this, "Namespace.latch(String, long)");

@@ -2,6 +2,7 @@ package io.whatnot.client.internal;
 
 import io.whatnot.client.ClusterLatch;
 import io.whatnot.client.ClusterSemaphore;
+import io.whatnot.client.Codec;
 import io.whatnot.client.Consistency;
 import io.whatnot.client.KeptElement;
 import io.whatnot.client.Leadership;
@@ -13,6 +14,7 @@ import io.whatnot.client.Put;
 import io.whatnot.client.RateLimiter;
 import io.whatnot.client.Saved;
 import io.whatnot.client.SubtreeCache;
+import io.whatnot.client.Topic;
 import io.whatnot.client.TransactionRequest;
 import io.whatnot.client.WaitForGraph;
 import io.whatnot.client.WatchRequest;
@@ -39,6 +41,7 @@ import io.whatnot.client.internal.recipe.RecipeContext;
 import io.whatnot.client.internal.recipe.RunOnce;
 import io.whatnot.client.internal.recipe.SharedRateLimiter;
 import io.whatnot.client.internal.recipe.WatchedCache;
+import io.whatnot.client.internal.recipe.WatchedTopic;
 import io.whatnot.client.internal.session.Requests;
 import io.whatnot.client.internal.watch.ClientWatchRequest;
 import io.whatnot.client.internal.watch.WatchStream;
@@ -60,6 +63,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -201,6 +205,17 @@ final class ClientNamespace implements Namespace, CacheClient.Owner {
     @Override
     public ClusterSemaphore semaphore(String path, long size) {
         return new PoolSemaphore(requests, holdings, name, pool(path), OptionalLong.of(size));
+    }
+
+    @Override
+    public Topic<Value> topic(String path) {
+        return new WatchedTopic<>(this, AbsolutePath.parse(path), value -> value, value -> value);
+    }
+
+    @Override
+    public <V> Topic<V> topic(String path, Codec<V> codec) {
+        Objects.requireNonNull(codec, "codec must not be null");
+        return new WatchedTopic<>(this, AbsolutePath.parse(path), codec::encode, codec::decode);
     }
 
     @Override
