@@ -26,6 +26,7 @@
     <module>client-sdk</module>
     <module>client-sdk/testing</module>
     <module>client-sdk/cache</module>
+    <module>client-sdk/hibernate</module>
     <module>raft-node</module>
     <module>raft-node/embedded</module>
     <module>client-sdk/hessian</module>
@@ -66,6 +67,8 @@
     <preact.version>10.26.4</preact.version>
     <htm.version>3.1.1</htm.version>
     <!-- Spring Boot sets its own version, so use only what Caffeine 3.1 has. -->
+    <!-- The oldest that is supported. scripts/checks/hibernate also runs the tests with 7. -->
+    <hibernate.version>6.6.53.Final</hibernate.version>
     <caffeine.version>3.2.2</caffeine.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>3.30.17</jline.version>

@@ -20,6 +20,7 @@
   <dependencies>
     <!-- With these, Maven builds all jars before this module. -->
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-cache</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-hibernate</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-cli</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-embedded</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-hessian</artifactId><scope>test</scope></dependency>

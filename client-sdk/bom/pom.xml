@@ -25,6 +25,7 @@
       <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-client-sdk</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-cache</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-hibernate</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-hessian</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-opentelemetry</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-spring-boot-starter</artifactId><version>${project.version}</version></dependency>

@@ -52,6 +52,14 @@
 
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.springframework.data</groupId><artifactId>spring-data-redis</artifactId><version>3.5.5</version></dependency>
+
+    <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-hibernate</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>7.4.15.Final</version></dependency>
+    <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-jcache</artifactId><version>7.4.15.Final</version><scope>runtime</scope></dependency>
+    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>jcache</artifactId><version>${caffeine.version}</version></dependency>
+    <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>7.1.0</version></dependency>
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.14</version><scope>runtime</scope></dependency>
+
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>

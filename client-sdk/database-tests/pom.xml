@@ -12,16 +12,20 @@
   <artifactId>whatnot-database-tests</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <name>Whatnot tests with a database</name>
-  <description>Tests with Spring Boot, JPA and PostgreSQL. scripts/checks/jpa-caches runs them; no other build needs their libraries.</description>
+  <description>Tests with Spring Boot, JPA and database servers. scripts/checks/jpa-caches and scripts/checks/hibernate run them; no other build needs their libraries.</description>
 
   <dependencies>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-spring-boot-starter</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-cache</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-hibernate</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-data-jpa</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-webmvc</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-actuator</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-core</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-jcache</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>jcache</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>

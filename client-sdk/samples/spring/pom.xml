@@ -38,7 +38,7 @@
     </dependency>
     <dependency>
       <groupId>io.whatnot</groupId>
-      <artifactId>whatnot-cache</artifactId>
+      <artifactId>whatnot-hibernate</artifactId>
       <version>0.1.0-SNAPSHOT</version>
     </dependency>
     <dependency>
@@ -81,8 +81,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>jakarta.persistence</groupId>
-      <artifactId>jakarta.persistence-api</artifactId>
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-core</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

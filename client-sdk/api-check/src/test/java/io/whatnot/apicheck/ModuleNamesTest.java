@@ -24,6 +24,7 @@ final class ModuleNamesTest {
             "cli: io.whatnot.cli",
             "embedded: io.whatnot.embedded",
             "hessian: io.whatnot.hessian",
+            "hibernate: io.whatnot.hibernate",
             "opentelemetry: io.whatnot.opentelemetry",
             "samples: io.whatnot.samples",
             "spring-boot-starter: io.whatnot.spring",

@@ -1,6 +1,7 @@
 package io.whatnot.cache;
 
 import com.github.benmanes.caffeine.cache.Cache;
+import io.whatnot.cache.internal.CacheCounts;
 import io.whatnot.cache.internal.LoadQueue;
 import io.whatnot.client.internal.coherence.Announcement;
 import io.whatnot.client.internal.coherence.Coherence;
@@ -23,7 +24,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the entries in Caffeine. No loader runs inside Caffeine, so a load blocks nothing but the threads that share it. */
-final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCache<K, V> {
+final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCache<K, V>, CacheCounts.Source {
     private final Cache<K, Entry<V>> entries;
     private final Loader<? super K, ? extends V> loader;
     final KeyHasher hasher;
@@ -36,12 +37,11 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
     /** Until when reads wait for the start; null before the first of them. */
     private final AtomicReference<@Nullable Long> startDeadlineNanos = new AtomicReference<>();
 
-    private final LongAdder hits = new LongAdder();
-    private final LongAdder misses = new LongAdder();
+    private final CacheCounts counts = new CacheCounts();
     private final LongAdder loadsWithoutLease = new LongAdder();
 
     CaffeineCache(Settings settings, Loader<? super K, ? extends V> loader) {
-        this.entries = settings.caffeine().build();
+        this.entries = counts.build(settings.caffeine());
         this.loader = Objects.requireNonNull(loader, "the loader is null");
         this.hasher = new KeyHasher(settings);
         this.writeWait = settings.writeWait;
@@ -98,12 +98,12 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
         if (entry == null || !entry.isCurrent()) {
             return null;
         }
-        hits.increment();
+        counts.hits.increment();
         return entry;
     }
 
     private void missed(boolean mayWait) {
-        misses.increment();
+        counts.misses.increment();
         CompletableFuture<Void> started = coherence.subscribe();
         if (mayWait && !started.isDone()) {
             awaitStart(started);
@@ -179,6 +179,7 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
     private void store(K key, Entry<V> entry) {
         if (!entry.isOutdated()) { // it would replace the result of a later load
             entries.put(key, entry);
+            counts.puts.increment();
         }
     }
 
@@ -263,10 +264,20 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
     }
 
     @Override
-    public Stats stats() {
+    public CacheCounts counts() {
+        return counts;
+    }
+
+    @Override
+    public long size() {
         entries.cleanUp();
+        return entries.estimatedSize();
+    }
+
+    @Override
+    public Stats stats() {
         return new Stats(
-                hits.sum(), misses.sum(), loadsWithoutLease.sum(), coherence.droppedStripes(), entries.estimatedSize());
+                counts.hits.sum(), counts.misses.sum(), loadsWithoutLease.sum(), coherence.droppedStripes(), size());
     }
 
     @Override

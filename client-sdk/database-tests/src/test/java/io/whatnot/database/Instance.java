@@ -41,6 +41,7 @@ final class Instance implements AutoCloseable {
                 "--server.address=127.0.0.1",
                 "--server.port=" + port,
                 "--spring.datasource.url=" + Database.URL,
+                "--spring.jpa.properties.hibernate.cache.use_second_level_cache=false",
                 "--spring.jpa.open-in-view=false",
                 "--whatnot.name=" + name,
                 "--whatnot.endpoints=" + proxy.forward("127.0.0.1:0", "127.0.0.1:" + Integer.getInteger("node.port")),

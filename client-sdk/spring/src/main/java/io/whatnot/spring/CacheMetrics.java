@@ -5,20 +5,31 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.whatnot.cache.CoherentCache.Stats;
+import io.whatnot.cache.internal.CacheCounts;
 import io.whatnot.spring.cache.NamedCache;
 import java.util.function.ToDoubleFunction;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
 
 /** Publishes the counts of each cache, from its first use on. */
 final class CacheMetrics implements MeterBinder {
-    private final Iterable<CoherentCacheManager> managers;
+    private final ListableBeanFactory beans;
 
-    CacheMetrics(Iterable<CoherentCacheManager> managers) {
-        this.managers = managers;
+    CacheMetrics(ListableBeanFactory beans) {
+        this.beans = beans;
     }
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        managers.forEach(manager -> manager.forEachCache(cache -> bind(cache, registry)));
+        BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, CoherentCacheManager.class)
+                .forEach((bean, manager) -> manager.forEachCache(cache -> {
+                    bind(cache, registry);
+                    new StandardCacheMeters(
+                                    (CacheCounts.Source) cache.entries(),
+                                    cache.name(),
+                                    bean.replaceFirst("(?i)(?<=.)cacheManager$", ""))
+                            .bindTo(registry);
+                }));
     }
 
     private static void bind(NamedCache cache, MeterRegistry registry) {
@@ -35,19 +46,19 @@ final class CacheMetrics implements MeterBinder {
                         "whatnot.cache.misses.unproven",
                         cache,
                         same -> same.core().unproven())
-                .tag("cache", cache.name())
+                .tags("cache", cache.name(), "name", cache.name())
                 .description(
                         "Misses that stored nothing, because their transaction or session might be older than the lease")
                 .register(registry);
         Gauge.builder("whatnot.cache.size", cache, of(Stats::size))
-                .tag("cache", cache.name())
+                .tags("cache", cache.name(), "name", cache.name())
                 .description("The approximate number of entries in this process")
                 .register(registry);
     }
 
     private static FunctionCounter.Builder<NamedCache> counter(
             String name, NamedCache cache, ToDoubleFunction<Stats> count) {
-        return FunctionCounter.builder(name, cache, of(count)).tag("cache", cache.name());
+        return FunctionCounter.builder(name, cache, of(count)).tags("cache", cache.name(), "name", cache.name());
     }
 
     private static ToDoubleFunction<NamedCache> of(ToDoubleFunction<Stats> count) {

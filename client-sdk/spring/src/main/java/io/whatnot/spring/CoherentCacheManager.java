@@ -60,7 +60,9 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
     private final int cachesMax;
     private final BiConsumer<String, CoherentCache.Builder<Object>> options;
     private final NamedCache.Shared shared = new NamedCache.Shared(
-            Adapter.HAS_TRANSACTIONS ? SpringTransactions::current : () -> null, this::errorHandler, new WaitLimit());
+            Adapter.HAS_TRANSACTIONS ? SpringTransactions::current : () -> null,
+            this::errorHandler,
+            new WaitLimit("whatnot.cache.waiting-max"));
 
     private final Map<String, NamedCache> caches = new ConcurrentHashMap<>();
     private final List<Consumer<NamedCache>> listeners = new ArrayList<>();
@@ -115,6 +117,10 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
                     "the limit of waiting callers is " + callers + ", but must be 0 or more");
         }
         shared.waitLimit().waitingMax(callers);
+    }
+
+    WaitLimit waitLimit() {
+        return shared.waitLimit();
     }
 
     private CacheErrorHandler errorHandler() {

@@ -67,7 +67,7 @@ public record JdbcProperties(
             throw new WrongPropertyException(
                     "whatnot.peers.jdbc is true, but the application has no DataSource, or has several",
                     "Set spring.datasource.url or whatnot.peers.url, or mark one DataSource as @Primary, or define a bean that returns"
-                            + " Peers.jdbc(dataSource).");
+                            + " Peers.jdbc(dataSource). In a test without a database, set whatnot.endpoints=local.");
         }
         beans.getBeanProvider(Migrated.class).getIfAvailable();
         Peers.Jdbc all = Peers.jdbc(database);

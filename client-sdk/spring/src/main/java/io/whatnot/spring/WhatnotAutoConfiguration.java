@@ -13,6 +13,7 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
@@ -123,6 +124,28 @@ public class WhatnotAutoConfiguration {
         whatnot.readiness().problem().ifPresent(problem -> details.put("notReady", problem));
         whatnot.liveness().problem().ifPresent(problem -> details.put("notLive", problem));
         return details;
+    }
+
+    /** Hibernate's second-level cache. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(
+            name = {"org.hibernate.SessionFactory", "org.springframework.orm.jpa.AbstractEntityManagerFactoryBean"})
+    static class ForHibernate {
+        @Bean
+        static SecondLevelCaches whatnotSecondLevelCaches(
+                ConfigurableListableBeanFactory beans, Environment environment) {
+            return new SecondLevelCaches(beans, environment);
+        }
+
+        /** Its metrics. */
+        @Configuration(proxyBeanMethods = false)
+        @ConditionalOnClass(value = MeterBinder.class, name = SecondLevelCaches.MODULE)
+        static class WithMicrometer {
+            @Bean
+            SecondLevelCaches.Metrics whatnotRegionMetrics(SecondLevelCaches units) {
+                return new SecondLevelCaches.Metrics(units);
+            }
+        }
     }
 
     /** Locks for Spring Integration. */

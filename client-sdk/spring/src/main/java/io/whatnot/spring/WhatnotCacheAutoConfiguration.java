@@ -47,7 +47,7 @@ public class WhatnotCacheAutoConfiguration {
         }
     }
 
-    private static boolean isEnabledIn(Environment environment) {
+    static boolean isEnabledIn(Environment environment) {
         String type = environment.getProperty("spring.cache.type", "");
         return Binder.get(environment)
                         .bind("whatnot.cache.enabled", Boolean.class)
@@ -88,6 +88,11 @@ public class WhatnotCacheAutoConfiguration {
         }
 
         @Bean
+        FormerCacheSettings whatnotFormerCacheSettings(ListableBeanFactory beans, Environment environment) {
+            return new FormerCacheSettings(beans, environment);
+        }
+
+        @Bean
         @ConditionalOnMissingBean(CacheManager.class)
         CoherentCacheManager cacheManager(
                 ObjectProvider<Namespace> namespace, CacheProperties properties, Environment environment) {
@@ -122,8 +127,8 @@ public class WhatnotCacheAutoConfiguration {
     @ConditionalOnClass(value = MeterBinder.class, name = MODULE)
     static class ForMicrometer {
         @Bean
-        CacheMetrics whatnotCacheMetrics(ObjectProvider<CoherentCacheManager> managers) {
-            return new CacheMetrics(managers);
+        CacheMetrics whatnotCacheMetrics(ListableBeanFactory beans) {
+            return new CacheMetrics(beans);
         }
     }
 }

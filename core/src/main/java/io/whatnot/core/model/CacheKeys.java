@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * What the cluster learns of the keys of a coherent cache: a list of hashes. An item has six bytes: its {@link Kind}, its stripe, and
@@ -118,6 +119,19 @@ public final class CacheKeys {
 
     public long get(int index) {
         return items[index];
+    }
+
+    public boolean contains(long item) {
+        return Arrays.binarySearch(items, item) >= 0;
+    }
+
+    /** Those items whose kinds pass the test. */
+    public CacheKeys only(Predicate<Kind> test) {
+        return items.length == 0
+                ? NONE
+                : new CacheKeys(Arrays.stream(items)
+                        .filter(item -> test.test(kindOf(item)))
+                        .toArray());
     }
 
     public boolean has(Kind kind) {

@@ -23,6 +23,8 @@ public record CachePaths(String namespace, AbsolutePath root) {
     /** Each writer has an ephemeral element here, whose value is its latest {@link CacheKeys}. */
     public static final String WRITERS = "writers";
 
+    /** A running commit has an element with a ttl here. Readers neither serve nor store the {@link CacheKeys} in its value. */
+    public static final String MARKS = "marks";
     /** Readers of 565fbcc1 and earlier trust the elements here to list all writes. */
     public static final String NOTES = "notes";
 

@@ -50,6 +50,7 @@ final class DocumentedCommandsTest {
             Map.entry("scripts/checks/alerts", "needs promtool"),
             Map.entry("scripts/checks/api", "builds the jars of a release; CI runs it"),
             Map.entry("scripts/checks/apiserver", "needs the programs of Kubernetes"),
+            Map.entry("scripts/checks/hibernate", "needs PostgreSQL and MariaDB; CI runs it"),
             Map.entry("scripts/checks/jpa-caches", "needs PostgreSQL; CI runs a part of it"),
             Map.entry("scripts/checks/jdbc-peers", "needs PostgreSQL and MariaDB; CI runs it"),
             Map.entry("scripts/checks/dns", "runs for minutes"),

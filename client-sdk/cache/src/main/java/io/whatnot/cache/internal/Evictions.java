@@ -164,7 +164,7 @@ public final class Evictions {
                     .waitLimit()
                     .limit(
                             awaited.stream()
-                                    .<TransactionalCache<?>>map(batch -> batch.cache)
+                                    .<WaitLimit.Subject>map(batch -> batch.cache)
                                     .toList(),
                             sent);
             awaited.forEach(batch -> steps.add(outcome(batch, limited, words)));

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
  *
  * @param <V> the form in which the adapter stores values
  */
-public final class TransactionalCache<V> {
+public final class TransactionalCache<V> implements WaitLimit.Subject {
     private final String name;
     private final CoherentCache<Object, V> entries;
     private final WaitLimit waitLimit;
@@ -25,6 +25,7 @@ public final class TransactionalCache<V> {
         this.waitLimit = waitLimit;
     }
 
+    @Override
     public String name() {
         return name;
     }
@@ -37,8 +38,8 @@ public final class TransactionalCache<V> {
         return waitLimit;
     }
 
-    /** How many of its running evictions and registrations {@link WaitLimit} has found slow. */
-    AtomicInteger slowSteps() {
+    @Override
+    public AtomicInteger slowSteps() {
         return slowSteps;
     }
 

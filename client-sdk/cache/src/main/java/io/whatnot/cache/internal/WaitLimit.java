@@ -23,29 +23,43 @@ public final class WaitLimit {
 
     private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    private final String setting;
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARNING_NANOS);
     private volatile int waitingMax = WAITING_MAX_DEFAULT;
+
+    /** A cache whose callers wait. */
+    public interface Subject {
+        String name();
+
+        /** How many of its running steps the limit has found slow. */
+        AtomicInteger slowSteps();
+    }
+
+    /** @param setting the name by which users set the limit */
+    public WaitLimit(String setting) {
+        this.setting = setting;
+    }
 
     public void waitingMax(int callers) {
         waitingMax = callers;
     }
 
     /** Like {@link #limit}, but also fails if the evictions that follow this step could not wait. */
-    CompletableFuture<Void> admit(TransactionalCache<?> cache, CompletableFuture<Void> step) {
+    public CompletableFuture<Void> admit(Subject cache, CompletableFuture<Void> step) {
         boolean isCrowded = cache.slowSteps().get() > 0 && waiting.get() >= waitingMax;
         return isCrowded && !step.isCompletedExceptionally() ? refused(cache) : limit(List.of(cache), step);
     }
 
     /** Ends as the step does, or fails if it is slow and too many wait. The step goes on. */
-    CompletableFuture<Void> limit(List<TransactionalCache<?>> caches, CompletableFuture<Void> step) {
+    public CompletableFuture<Void> limit(List<Subject> caches, CompletableFuture<Void> step) {
         if (step.isDone()) {
             return step;
         }
         CompletableFuture<Boolean> isSlow = step.handle((nothing, failure) -> false)
                 .completeOnTimeout(true, SLOW_SECONDS, TimeUnit.SECONDS)
                 .thenApply(slow -> slow && count(caches, step));
-        TransactionalCache<?> cache = caches.get(0);
+        Subject cache = caches.get(0);
         if (caches.stream().anyMatch(each -> each.slowSteps().get() > 0)) {
             return asOneOfFew(cache, step);
         }
@@ -53,25 +67,25 @@ public final class WaitLimit {
         return isSlow.thenCompose(slow -> slow ? isSlow.thenComposeAsync(same -> asOneOfFew(cache, step)) : step);
     }
 
-    private static boolean count(List<TransactionalCache<?>> caches, CompletableFuture<Void> step) {
+    private static boolean count(List<Subject> caches, CompletableFuture<Void> step) {
         caches.forEach(cache -> cache.slowSteps().incrementAndGet());
         step.whenComplete(
                 (nothing, failure) -> caches.forEach(cache -> cache.slowSteps().decrementAndGet()));
         return true;
     }
 
-    private CompletableFuture<Void> asOneOfFew(TransactionalCache<?> cache, CompletableFuture<Void> step) {
+    private CompletableFuture<Void> asOneOfFew(Subject cache, CompletableFuture<Void> step) {
         int max = waitingMax;
         return waiting.getAndUpdate(now -> now < max ? now + 1 : now) < max
                 ? step.whenComplete((nothing, failure) -> waiting.decrementAndGet())
                 : refused(cache);
     }
 
-    private CompletableFuture<Void> refused(TransactionalCache<?> cache) {
+    private CompletableFuture<Void> refused(Subject cache) {
         String why =
                 "evictions take longer than " + SLOW_SECONDS + " s, because the cluster does not answer or a process"
                         + " that has read the cache has stopped, and " + waitingMax + " callers wait already, which"
-                        + " is the limit (whatnot.cache.waiting-max)";
+                        + " is the limit (" + setting + ")";
         long now = System.nanoTime();
         long warned = warnedNanos.get();
         if (now - warned >= WARNING_NANOS && warnedNanos.compareAndSet(warned, now)) {

@@ -8,13 +8,17 @@ import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.CachePaths;
 import io.whatnot.core.model.ErrorCode;
 import java.lang.ref.WeakReference;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What a client knows and does for the cache at one path. All cache objects of that path share it. Guarded by the client lock. */
 final class CacheState {
     private static final BitSet NO_STRIPES = new BitSet();
+    private static final Predicate<CacheKeys.Kind> WHOLE_STRIPES =
+            kind -> kind == CacheKeys.Kind.STRIPE || kind == CacheKeys.Kind.ALL;
 
     final CacheClient client;
     final Namespace namespace;
@@ -27,6 +31,11 @@ final class CacheState {
 
     /** The stripes in which an update is running. It is only replaced. */
     private volatile BitSet updating = NO_STRIPES;
+
+    private volatile CacheKeys marked = CacheKeys.NONE;
+
+    /** Whether its writers rely on {@linkplain Mark marks}, of which a node of an earlier release does not tell. */
+    boolean needsMarks;
 
     CacheState(CacheClient client, Namespace namespace, CachePaths paths) {
         this.client = client;
@@ -48,9 +57,16 @@ final class CacheState {
     }
 
     /** Needs no lock. */
-    boolean isUpdating(KeyHash key) {
+    boolean isUpdating(long key) {
         BitSet now = updating;
-        return !now.isEmpty() && (key.equals(KeyHash.UNKNOWN) || now.get(key.stripe()));
+        return !now.isEmpty() && (CacheKeys.kindOf(key) == CacheKeys.Kind.ALL || now.get(CacheKeys.stripeOf(key)));
+    }
+
+    /** Needs no lock. */
+    boolean isMarked(long key, long @Nullable [] groups) {
+        CacheKeys now = marked;
+        return now.size() > 0
+                && (groups == null || now.contains(key) || Arrays.stream(groups).anyMatch(now::contains));
     }
 
     /**
@@ -62,10 +78,13 @@ final class CacheState {
     WriteTimes record(long generation, CacheKeys written, @Nullable CacheKeys nowUpdating) {
         WriteTimes shared = times.get();
         if (shared != null) {
-            shared.record(generation, written, updating);
+            // What was marked until now may have changed at any time.
+            shared.record(generation, marked.size() == 0 ? written : written.and(marked), updating);
         }
         if (nowUpdating != null) {
-            updating = nowUpdating.size() == 0 ? NO_STRIPES : nowUpdating.stripes();
+            CacheKeys stripes = nowUpdating.only(WHOLE_STRIPES);
+            updating = stripes.size() == 0 ? NO_STRIPES : stripes.stripes();
+            marked = nowUpdating.only(WHOLE_STRIPES.negate());
         }
         return shared;
     }

@@ -64,16 +64,21 @@ public final class Coherence {
      * @param groups the key's {@linkplain KeyHash#asGroup groups}, and their {@linkplain KeyHash#asGrouping grouping}; null if it may be in any
      */
     public <V extends @Nullable Object> @Nullable Entry<V> beginLoad(KeyHash key, long @Nullable [] groups) {
+        return beginLoad(key.asKey(), groups);
+    }
+
+    /** The same for the item of a key or a group. */
+    public <V extends @Nullable Object> @Nullable Entry<V> beginLoad(long key, long @Nullable [] groups) {
         if (!cache.subscription.mayServe()) {
             return null;
         }
         long generation =
                 cache.client.generation(); // first, because an update is known before the generation of its keys begins
-        if (cache.isUpdating(key)) {
+        if (cache.isUpdating(key) || cache.isMarked(key, groups)) {
             return null;
         }
-        times.loadBegins(key.asKey());
-        return new Entry<>(times, key.asKey(), groups, generation);
+        times.loadBegins(key);
+        return new Entry<>(times, key, groups, generation);
     }
 
     /** How often all entries of a stripe were dropped together. */
@@ -101,6 +106,16 @@ public final class Coherence {
      */
     public Update update(CacheKeys keys, String owner, Duration wait) {
         return new Update(cache, keys, owner, wait);
+    }
+
+    /** Lets the cache store nothing while it would not hear of marks. Call it before {@link #subscribe}. */
+    public void requireMarks() {
+        cache.client.context.lock().run(() -> cache.needsMarks = true);
+    }
+
+    /** Begins to mark keys and groups, at least one. All readers must {@linkplain #requireMarks require marks}. */
+    public Mark mark(CacheKeys keys) {
+        return cache.client.context.lock().get(() -> new Mark(cache, keys));
     }
 
     @Override

@@ -76,7 +76,8 @@ final class WriteTimes {
 
     final Subscription subscription;
     private final LongSupplier clockNanos;
-    private final AtomicReferenceArray<@Nullable Stripe> stripes = new AtomicReferenceArray<>(CacheKeys.STRIPES);
+    /** Groups have the second half, so that no write of a key drops a whole group. */
+    private final AtomicReferenceArray<@Nullable Stripe> stripes = new AtomicReferenceArray<>(2 * CacheKeys.STRIPES);
 
     /** Only for {@link #droppedStripes}, so it needs no synchronization. */
     private final boolean[] hasEntries = new boolean[CacheKeys.STRIPES];
@@ -127,7 +128,7 @@ final class WriteTimes {
         if (CacheKeys.kindOf(item) == CacheKeys.Kind.GROUPING) { // a group by other rules may have any key
             return groupings.lastOtherThan(item);
         }
-        Stripe stripe = stripes.get(CacheKeys.stripeOf(item));
+        Stripe stripe = stripes.get(placeOf(item));
         if (stripe == null) {
             return Moment.NEVER;
         }
@@ -169,7 +170,7 @@ final class WriteTimes {
     }
 
     private void record(long item, Moment now) {
-        int number = CacheKeys.stripeOf(item);
+        int number = placeOf(item);
         switch (CacheKeys.kindOf(item)) {
             case ALL -> {
                 cleared = now;
@@ -193,6 +194,10 @@ final class WriteTimes {
         stripe.slots.set(
                 index,
                 Objects.requireNonNullElse(stripe.slots.get(index), Slot.EMPTY).then(item, now));
+    }
+
+    private static int placeOf(long item) {
+        return CacheKeys.stripeOf(item) + (CacheKeys.kindOf(item) == CacheKeys.Kind.GROUP ? CacheKeys.STRIPES : 0);
     }
 
     private Stripe stripe(int number) {

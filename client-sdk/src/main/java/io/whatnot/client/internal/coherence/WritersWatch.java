@@ -56,7 +56,8 @@ final class WritersWatch implements ClosableListener {
                 writerMayHaveDied();
             } else {
                 hasStarted = true;
-                cache.client.drop(Map.of(cache, CacheKeys.ALL), Map.of(cache, CacheKeys.NONE));
+                cache.client.drop(
+                        Map.of(cache, CacheKeys.ALL), Map.of(cache, cache.needsMarks ? CacheKeys.ALL : CacheKeys.NONE));
                 onStart.run();
             }
         });

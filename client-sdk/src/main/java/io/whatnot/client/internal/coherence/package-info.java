@@ -8,7 +8,8 @@
  *   <li><b>Reading.</b> A {@link Subscription} holds a lease, and the {@link ChangePoller} asks the leader for the written keys. They
  *       go into {@link WriteTimes}, with which each {@link Entry} compares the beginning of its load.
  *   <li><b>Writing.</b> A {@link Broadcast} puts the keys of a {@link WriteSet} into the writer's {@link Registration}, and waits for
- *       the readers. What fails goes to {@link PendingInvalidations}. An {@link Update} also holds a lease during the change.
+ *       the readers. What fails goes to {@link PendingInvalidations}. An {@link Update} also holds a lease during the change,
+ *       and a {@link Mark} hides keys during a commit.
  *   <li><b>Beside earlier releases,</b> a writer takes a {@link StripeLock}, and a reader needs a {@link WritersWatch}.
  * </ul>
  */

@@ -25,7 +25,7 @@ public final class CacheHistory {
     enum Kind {
         /** Readers must drop keys. */
         WRITTEN,
-        /** An update has begun or ended. */
+        /** An update or a mark has begun or ended. */
         UPDATES,
         /** A reader has come or gone, which the other readers need not know. */
         READERS
@@ -81,7 +81,13 @@ public final class CacheHistory {
         long revision = event.revision().value();
         String section = cache.sectionOf(event.path());
         Target locked = event.target();
-        if (locked == null) {
+        if (locked == null && section.equals(CachePaths.MARKS)) {
+            add(new Event(
+                    revision,
+                    cache,
+                    Kind.UPDATES,
+                    event.change() == Change.DELETED ? CacheKeys.NONE : writtenBy(event)));
+        } else if (locked == null) {
             CacheKeys written = section.equals(CachePaths.WRITERS) ? writtenBy(event) : CacheKeys.NONE;
             if (written.size() > 0) {
                 add(new Event(revision, cache, Kind.WRITTEN, written));

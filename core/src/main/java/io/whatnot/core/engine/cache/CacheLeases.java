@@ -1,5 +1,6 @@
 package io.whatnot.core.engine.cache;
 
+import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.CachePaths;
 import io.whatnot.core.model.LeaseId;
@@ -15,10 +16,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the leases of one cache say.
+ * What the leases and marks of one cache say.
  *
  * @param subscribers by their sessions. A session can have two for a moment, if the release of one is late
- * @param updating the stripes in which an update is running
+ * @param updating the stripes in which an update is running, and the keys and groups that are marked
  * @param hasOtherReaders whether a reader relies on its lease alone
  */
 record CacheLeases(Map<Long, List<Subscriber>> subscribers, CacheKeys updating, boolean hasOtherReaders) {
@@ -27,7 +28,7 @@ record CacheLeases(Map<Long, List<Subscriber>> subscribers, CacheKeys updating, 
 
     static CacheLeases of(CachePaths cache, State state) {
         Map<Long, List<Subscriber>> subscribers = new LinkedHashMap<>();
-        List<CacheKeys> updating = new ArrayList<>();
+        List<CacheKeys> updating = marksOf(cache, state);
         boolean hasOtherReaders = false;
         List<Target> all = List.of(new Target(cache.root(), Scope.PREFIX, Mode.EXCLUSIVE));
         for (Lease lease : state.locks().heldAgainst(cache.namespace(), all, Owner.NOBODY)) {
@@ -50,5 +51,17 @@ record CacheLeases(Map<Long, List<Subscriber>> subscribers, CacheKeys updating, 
             }
         }
         return new CacheLeases(subscribers, CacheKeys.union(updating), hasOtherReaders);
+    }
+
+    private static List<CacheKeys> marksOf(CachePaths cache, State state) {
+        List<CacheKeys> marks = new ArrayList<>();
+        AbsolutePath section = cache.resolve(CachePaths.MARKS);
+        if (state.elements().get(cache.namespace(), section) != null) {
+            state.elements()
+                    .below(cache.namespace(), section, false, section)
+                    .forEachRemaining(mark ->
+                            marks.add(CacheKeys.decode(mark.element().value().buffer())));
+        }
+        return marks;
     }
 }

@@ -29,7 +29,7 @@ final class CacheView {
 
     private final CacheHistory history;
 
-    /** Those that have subscribers and were asked for. Each event of a lease removes its cache. */
+    /** Those that have subscribers and were asked for. Each event of a lease or a mark removes its cache. */
     private final Map<CachePaths, CacheLeases> leases = new HashMap<>();
 
     private State state;

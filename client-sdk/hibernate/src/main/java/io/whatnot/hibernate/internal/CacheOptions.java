@@ -1,0 +1,129 @@
+package io.whatnot.hibernate.internal;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.whatnot.cache.internal.WaitLimit;
+import io.whatnot.client.Namespace;
+import io.whatnot.core.input.Durations;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.hibernate.cache.CacheException;
+import org.jspecify.annotations.Nullable;
+
+/** The settings below {@code hibernate.cache.whatnot}, checked. */
+public final class CacheOptions {
+    private static final String PREFIX = "hibernate.cache.whatnot.";
+
+    /** A {@link Namespace}, or a {@link Supplier} that the first session asks for one. */
+    public static final String NAMESPACE = PREFIX + "namespace";
+
+    private static final Pattern OF_REGION =
+            Pattern.compile("(?:regions\\.(.+)\\.)?(maximum[-_]size|expire[-_]after[-_]write)");
+    private static final Pattern OF_OTHER_PROVIDER = Pattern.compile(
+            "(hibernate\\.(javax\\.cache|cache\\.(infinispan|hazelcast|redisson|ehcache))|net\\.sf\\.ehcache)\\..*");
+    private static final String ALL_REGIONS = "";
+
+    final Supplier<Namespace> namespace;
+    volatile WaitLimit waitLimit = new WaitLimit(PREFIX + "waiting_max");
+    boolean hasOwnWaitLimit;
+    Duration readerTimeout = Duration.ofMillis(2_500);
+
+    private final Map<String, Long> sizes = new HashMap<>();
+    private final Map<String, Duration> expiries = new HashMap<>();
+
+    CacheOptions(Map<String, Object> settings) {
+        this.namespace = namespaceOf(settings.get(NAMESPACE));
+        settings.forEach((name, value) -> {
+            if (OF_OTHER_PROVIDER.matcher(name).matches()) {
+                CoherentRegionFactory.LOG.warn(
+                        "{} has no effect, because the second-level cache is Whatnot's. Move its sizes and expiry times to {}maximum_size and {}expire_after_write, and remove it.",
+                        name,
+                        PREFIX,
+                        PREFIX);
+            } else if (name.startsWith(PREFIX) && !name.equals(NAMESPACE)) {
+                try {
+                    set(name.substring(PREFIX.length()), value);
+                } catch (IllegalArgumentException e) {
+                    throw new CacheException(name + " is wrong: " + e.getMessage() + ". Correct it, or leave it out");
+                }
+            }
+        });
+    }
+
+    private static Supplier<Namespace> namespaceOf(@Nullable Object value) {
+        if (value instanceof Namespace given) {
+            return () -> given;
+        } else if (value instanceof Supplier<?> later) {
+            return () -> namespaceOf(later.get()).get();
+        }
+        throw new CacheException(
+                NAMESPACE + " is "
+                        + (value == null ? "not set" : "a " + value.getClass().getName())
+                        + ", but must be the object that NamespaceManager.namespace(name) returns. Pass it in the map of properties. In Spring Boot, add whatnot-spring-boot-starter and set whatnot.namespace instead; in a slice such as @DataJpaTest, add @ImportAutoConfiguration(WhatnotAutoConfiguration.class)");
+    }
+
+    private void set(String name, Object value) {
+        String text = String.valueOf(value).strip();
+        Matcher ofRegion = OF_REGION.matcher(name);
+        if (ofRegion.matches()) {
+            String region = Objects.requireNonNullElse(ofRegion.group(1), ALL_REGIONS);
+            if (ofRegion.group(2).endsWith("size")) {
+                sizes.put(region, (long) count(text));
+            } else {
+                expiries.put(region, duration(value));
+            }
+            return;
+        }
+        switch (name.replace('-', '_')) {
+            case "reader_timeout" -> {
+                readerTimeout = duration(value);
+                if (readerTimeout.toMillis() < 500 || readerTimeout.toMillis() > 20_000) {
+                    throw new IllegalArgumentException("\"" + text + "\" is not from 500ms to 20s");
+                }
+            }
+            case "waiting_max" -> {
+                waitLimit.waitingMax(count(text));
+                hasOwnWaitLimit = true;
+            }
+            default ->
+                throw new IllegalArgumentException(
+                        "there is no such setting. After " + PREFIX
+                                + " may follow namespace, reader_timeout, waiting_max, maximum_size and expire_after_write, the last two also after regions.NAME");
+        }
+    }
+
+    private static int count(String text) {
+        if (!text.matches("[0-9]{1,9}")) {
+            throw new IllegalArgumentException("\"" + text + "\" is no whole number from 0 to 999999999");
+        }
+        return Integer.parseInt(text);
+    }
+
+    private static Duration duration(Object value) {
+        return Durations.parse(value instanceof Duration time ? time.toMillis() + "ms" : String.valueOf(value));
+    }
+
+    long sizeOf(String region) {
+        return sizes.getOrDefault(region, sizes.getOrDefault(ALL_REGIONS, 10_000L));
+    }
+
+    Caffeine<Object, Object> storeOf(String region) {
+        Caffeine<Object, Object> store = Caffeine.newBuilder().maximumSize(sizeOf(region));
+        Duration expiry = expiries.getOrDefault(region, expiries.get(ALL_REGIONS));
+        return expiry == null ? store : store.expireAfterWrite(expiry);
+    }
+
+    /** Those that have settings of their own. */
+    Set<String> regions() {
+        Set<String> names = new TreeSet<>(sizes.keySet());
+        names.addAll(expiries.keySet());
+        names.remove(ALL_REGIONS);
+        return names;
+    }
+}

@@ -1,0 +1,51 @@
+package io.whatnot.hibernate.internal;
+
+import org.hibernate.SessionFactory;
+import org.hibernate.SessionFactoryObserver;
+import org.hibernate.boot.Metadata;
+import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
+import org.hibernate.boot.spi.BootstrapContext;
+import org.hibernate.cache.spi.RegionFactory;
+import org.hibernate.cache.spi.TimestampsCacheFactory;
+import org.hibernate.cfg.CacheSettings;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.event.service.spi.EventListenerRegistry;
+import org.hibernate.integrator.spi.Integrator;
+import org.hibernate.service.spi.ServiceContributor;
+import org.hibernate.service.spi.SessionFactoryServiceRegistry;
+
+/**
+ * Installs the cache if the settings ask for it. It is no registered strategy, because Hibernate chooses the only one of those unasked, and
+ * none of two. So having this module on the class path changes nothing.
+ */
+public final class WhatnotBootstrap implements ServiceContributor, Integrator {
+    @Override
+    public void contribute(StandardServiceRegistryBuilder registry) {
+        if (registry.getSettings().get(CacheSettings.CACHE_REGION_FACTORY) instanceof String name
+                && name.strip().equalsIgnoreCase("whatnot")) {
+            TimestampsCacheFactory timestamps = (cache, region) -> new TableTimestamps(region);
+            registry.applySetting(CacheSettings.CACHE_REGION_FACTORY, new CoherentRegionFactory());
+            registry.applySetting(CacheSettings.QUERY_CACHE_FACTORY, timestamps);
+            registry.addInitiator(new StatementListener());
+        }
+    }
+
+    @Override
+    public void integrate(Metadata metadata, BootstrapContext context, SessionFactoryImplementor factory) {
+        if (factory.getServiceRegistry().getService(RegionFactory.class) instanceof CoherentRegionFactory cache) {
+            cache.serve(factory);
+            new WriteListener(cache).appendTo(factory.getServiceRegistry().requireService(EventListenerRegistry.class));
+            factory.addObserver(new SessionFactoryObserver() {
+                private static final long serialVersionUID = 1;
+
+                @Override
+                public void sessionFactoryCreated(SessionFactory created) {
+                    cache.warnOfUnknownRegions();
+                }
+            });
+        }
+    }
+
+    @Override
+    public void disintegrate(SessionFactoryImplementor factory, SessionFactoryServiceRegistry registry) {}
+}

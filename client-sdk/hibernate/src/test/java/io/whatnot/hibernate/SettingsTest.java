@@ -1,0 +1,97 @@
+package io.whatnot.hibernate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whatnot.hibernate.Model.ProductView;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import org.hibernate.SessionFactory;
+import org.hibernate.cfg.Configuration;
+import org.junit.jupiter.api.Test;
+
+final class SettingsTest extends TwoInstances {
+    private static final String PREFIX = "hibernate.cache.whatnot.";
+
+    @Test
+    void aRegionHasItsSizeAndStatistics() {
+        reader = start(readerClient, PREFIX + "maximum_size=50", PREFIX + "regions.products.maximum-size= 1 ");
+        cached(TwoInstances::price);
+        reader.inTransaction(session -> product(session, 2));
+
+        var statistics = reader.getStatistics().getDomainDataRegionStatistics("products");
+        assertThat(statistics.getElementCountInMemory()).isOne();
+        assertThat(List.of(statistics.getHitCount(), statistics.getMissCount(), statistics.getPutCount()))
+                .doesNotContain(0L);
+    }
+
+    @Test
+    void anEntryExpires() {
+        reader = start(readerClient, PREFIX + "expire_after_write=500ms");
+        cached(TwoInstances::price);
+        writer.inTransaction(session ->
+                session.doWork(connection -> connection.createStatement().execute("update Product set price = 11")));
+
+        until(() -> readersPrice() == 11);
+    }
+
+    @Test
+    void withTheSizeZeroAnInstanceOnlyInvalidates() {
+        writer = start(writerClient, PREFIX + "maximum_size=0");
+        cached(TwoInstances::price);
+        setPrice(11);
+
+        assertThat(readersPrice()).isEqualTo(11);
+        assertThat(writer.getStatistics().getSecondLevelCachePutCount()).isZero();
+    }
+
+    @Test
+    void aWrongSettingStopsTheStart() {
+        Map.of(
+                        "maximum_size=-1",
+                        "no whole number",
+                        "expire_after_write=60",
+                        "unit",
+                        "reader_timeout=1h",
+                        "500ms to 20s",
+                        "max_size=1",
+                        "no such setting",
+                        "namespace=shop",
+                        "NamespaceManager.namespace")
+                .forEach((line, rule) -> assertThatThrownBy(() -> start(readerClient, PREFIX + line))
+                        .rootCause()
+                        .hasMessageContainingAll(PREFIX + line.substring(0, line.indexOf('=')), rule));
+        assertThatThrownBy(() ->
+                        start(readerClient, "hibernate.transaction.coordinator_class=jta", "hibernate.dialect=H2"))
+                .hasStackTraceContaining("does not work under JTA");
+    }
+
+    @Test
+    void settingsWithoutEffectAreNamed() {
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        PrintStream usual = System.err;
+        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+        try {
+            start(readerClient, "hibernate.javax.cache.uri=ehcache.xml", PREFIX + "regions.prodcts.maximum_size=1");
+        } finally {
+            System.setErr(usual);
+        }
+
+        assertThat(log.toString(StandardCharsets.UTF_8))
+                .contains("hibernate.javax.cache.uri has no effect", "[prodcts] have no effect");
+    }
+
+    @Test
+    void theModuleDoesNothingUnasked() {
+        Configuration configuration = new Configuration().addAnnotatedClass(ProductView.class);
+        configuration.getProperties().put("hibernate.connection.datasource", database);
+        try (SessionFactory plain = configuration.buildSessionFactory()) {
+            plain.inTransaction(session -> session.find(ProductView.class, 1L));
+
+            assertThat(plain.getCache().contains(ProductView.class, 1L)).isFalse();
+        }
+    }
+}

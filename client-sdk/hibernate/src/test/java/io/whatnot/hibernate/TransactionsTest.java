@@ -1,0 +1,166 @@
+package io.whatnot.hibernate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whatnot.hibernate.Model.Product;
+import java.sql.Connection;
+import java.sql.Savepoint;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.hibernate.Session;
+import org.hibernate.SessionFactory;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What transactions see of each other. */
+final class TransactionsTest extends TwoInstances {
+    private static long sum(Session session) {
+        return session.createSelectionQuery("select sum(price) from Product", Long.class)
+                .setCacheable(true)
+                .getSingleResult();
+    }
+
+    @BeforeEach
+    void awaitTheCache() {
+        cached(session -> product(session, 2));
+    }
+
+    @Test
+    void aReaderSeesAllOfACommitAsSoonAsTheDatabaseHasIt() {
+        cached(TwoInstances::price);
+        cached(TransactionsTest::sum);
+        nextCommit.set(connection -> {
+            assertThat(readersPrice()).isEqualTo(10);
+            assertThat(reader.fromTransaction(TransactionsTest::sum)).isEqualTo(20);
+            SessionFactory newcomer = start(cluster.client("newcomer"));
+            newcomer.inTransaction(TwoInstances::price);
+            connection.commit();
+            assertThat(readersPrice()).isEqualTo(11);
+            assertThat(reader.fromTransaction(TransactionsTest::sum)).isEqualTo(21);
+            assertThat(newcomer.fromTransaction(TwoInstances::price)).isEqualTo(11);
+        });
+        setPrice(11);
+
+        assertThat(cached(TwoInstances::price)).isEqualTo(11);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSnapshotFromDuringACommitIsNeitherStoredNorMixedWithNewerValues(boolean isNative) {
+        isolation = Connection.TRANSACTION_SERIALIZABLE;
+        AtomicReference<Session> old = new AtomicReference<>();
+        nextCommit.set(connection -> {
+            old.set(reader.openSession());
+            old.get().beginTransaction();
+            sum(old.get());
+            connection.commit();
+        });
+        if (isNative) {
+            writer.inTransaction(session -> session.createNativeMutationQuery("update Product set price = 11")
+                    .executeUpdate());
+        } else {
+            writer.inTransaction(session -> product(session, 1).price = product(session, 2).price = 11);
+        }
+        cached(session -> product(session, 2));
+        try (Session session = old.get()) {
+            assertThat(List.of(price(session), product(session, 2).price)).containsOnly(10);
+            session.getTransaction().commit();
+        }
+
+        assertThat(readersPrice()).isEqualTo(11);
+        assertThat(reader.fromTransaction(TransactionsTest::sum)).isEqualTo(22);
+    }
+
+    @Test
+    void withoutAutoCommitASnapshotCanBeOlderThanItsTransaction() {
+        isolation = Connection.TRANSACTION_SERIALIZABLE;
+        autoCommit = false;
+        reader = start(readerClient, "hibernate.connection.handling_mode=DELAYED_ACQUISITION_AND_HOLD");
+        reader.inSession(view -> {
+            sum(view);
+            setPrice(11);
+            cached(TransactionsTest::sum);
+            view.beginTransaction();
+            assertThat(price(view)).isEqualTo(10);
+            view.getTransaction().commit();
+        });
+
+        assertThat(readersPrice()).isEqualTo(11);
+    }
+
+    @Test
+    void loadsOutsideATransactionAreStored() {
+        Function<Session, Long> read = session -> product(session, 1).colours.size() + sum(session);
+        reader.fromSession(read);
+
+        assertThat(isHit(read)).isTrue();
+    }
+
+    @Test
+    void aTransactionSeesItsOwnWritesAndSharesNone() {
+        cached(TwoInstances::price);
+        cached(TransactionsTest::sum);
+        reader.inSession(session -> {
+            session.beginTransaction();
+            product(session, 1).price = 11;
+            session.flush();
+            session.clear();
+            assertThat(price(session)).isEqualTo(11);
+            assertThat(sum(session)).isEqualTo(21);
+            assertThat(readersPrice()).isEqualTo(10);
+            session.getTransaction().rollback();
+        });
+
+        assertThat(cached(TwoInstances::price)).isEqualTo(10);
+        assertThat(cached(TransactionsTest::sum)).isEqualTo(20);
+    }
+
+    @Test
+    void neitherAChangeByJdbcNorADirtyReadOfItIsShared() {
+        reader.inSession(session -> {
+            session.beginTransaction();
+            session.doWork(connection -> connection.createStatement().execute("update Product set price = 11"));
+            assertThat(price(session)).isEqualTo(11);
+            isolation = Connection.TRANSACTION_READ_UNCOMMITTED;
+            assertThat(readersPrice()).isEqualTo(11);
+            session.getTransaction().rollback();
+        });
+
+        assertThat(readersPrice()).isEqualTo(10);
+    }
+
+    @Test
+    void aRowThatASavepointTakesBackIsNotStored() {
+        reader.inTransaction(session -> {
+            Savepoint before = session.doReturningWork(Connection::setSavepoint);
+            session.persist(Product.of(3, null));
+            session.flush();
+            session.clear();
+            assertThat(product(session, 3)).isNotNull();
+            session.doWork(connection -> connection.rollback(before));
+        });
+
+        reader.inTransaction(session -> assertThat(product(session, 3)).isNull());
+    }
+
+    @Test
+    void anEvictionByHandReachesAllInstances() {
+        List<Consumer<org.hibernate.Cache>> evictions = List.of(
+                cache -> cache.evict(Product.class, 1L),
+                cache -> cache.evict(Product.class),
+                cache -> cache.evictRegion("products"),
+                cache -> cache.evictAllRegions());
+        for (Consumer<org.hibernate.Cache> eviction : evictions) {
+            int before = cached(TwoInstances::price);
+            writer.inTransaction(session -> session.doWork(
+                    connection -> connection.createStatement().execute("update Product set price = price + 1")));
+            eviction.accept(writer.getCache());
+
+            assertThat(readersPrice()).isEqualTo(before + 1);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.whatnot.spring;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.cache.CacheManager;
+import org.springframework.core.env.Environment;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.util.ClassUtils;
+
+/** Names what the application has set up for another cache, because a lost expiry would leave old values without any sign. */
+final class FormerCacheSettings implements SmartInitializingSingleton {
+    private static final Logger LOG = LoggerFactory.getLogger(CoherentCacheManager.class);
+
+    private static final List<String> PREFIXES = List.of(
+            "spring.cache.caffeine",
+            "spring.cache.couchbase",
+            "spring.cache.ehcache",
+            "spring.cache.infinispan",
+            "spring.cache.jcache",
+            "spring.cache.redis",
+            "spring.hazelcast",
+            "jhipster.cache");
+    private static final List<String> FILES =
+            List.of("ehcache.xml", "hazelcast.xml", "hazelcast.yaml", "hazelcast.yml", "infinispan.xml");
+
+    /** The simple names, because the packages differ between versions of Spring Boot. */
+    private static final Set<String> TYPES = Set.of(
+            "Cache2kBuilderCustomizer",
+            "Caffeine",
+            "CaffeineSpec",
+            "JCacheManagerCustomizer",
+            "RedisCacheConfiguration",
+            "RedisCacheManagerBuilderCustomizer",
+            "CacheManagerCustomizer",
+            "HazelcastInstance");
+
+    private final ListableBeanFactory beans;
+    private final Environment environment;
+
+    FormerCacheSettings(ListableBeanFactory beans, Environment environment) {
+        this.beans = beans;
+        this.environment = environment;
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        if (beans.getBeanNamesForType(CoherentCacheManager.class, false, false).length == 0) {
+            LOG.warn(
+                    "whatnot.cache.enabled is true, but the application defines its own CacheManager {}. Its caches are not coherent unless it uses a CoherentCacheManager; remove that bean to get one.",
+                    List.of(beans.getBeanNamesForType(CacheManager.class, false, false)));
+            return;
+        }
+        List<String> found = new ArrayList<>();
+        PREFIXES.forEach(prefix -> Binder.get(environment)
+                .bind(prefix, Bindable.mapOf(String.class, String.class))
+                .ifBound(values -> values.keySet().forEach(name -> found.add(prefix + "." + name))));
+        FILES.stream().filter(file -> new ClassPathResource(file).exists()).forEach(found::add);
+        Stream.of(beans.getBeanDefinitionNames())
+                .filter(this::configuresAnotherCache)
+                .forEach(name -> found.add("the bean " + name));
+        if (!found.isEmpty()) {
+            LOG.warn(
+                    "Coherent caches ignore {}. Move any expiry and size from there to whatnot.cache.defaults.expire-after-write and whatnot.cache.defaults.maximum-size, or to whatnot.cache.caches.NAME, and remove what nothing else uses.",
+                    String.join(", ", found));
+        }
+    }
+
+    private boolean configuresAnotherCache(String bean) {
+        Class<?> type = beans.getType(bean, false);
+        return type != null
+                && Stream.concat(Stream.of(type), ClassUtils.getAllInterfacesForClassAsSet(type).stream())
+                        .map(ClassUtils::getShortName)
+                        .anyMatch(TYPES::contains);
+    }
+}

@@ -1,0 +1,138 @@
+package io.whatnot.spring;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.whatnot.client.Namespace;
+import io.whatnot.hibernate.internal.CacheOptions;
+import io.whatnot.hibernate.internal.CoherentRegionFactory;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.hibernate.cache.spi.CacheImplementor;
+import org.hibernate.cfg.CacheSettings;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.env.Environment;
+import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Passes the namespace to each persistence unit that asks for Whatnot's second-level cache, and warns of those with another. It sees the
+ * factory beans, so it also serves those that the application defines.
+ */
+final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSingleton {
+    static final String MODULE = "io.whatnot.hibernate.internal.CoherentRegionFactory";
+
+    private final ConfigurableListableBeanFactory beans;
+    private final Environment environment;
+
+    // By the names of their beans.
+    private final Map<String, AbstractEntityManagerFactoryBean> coherent = new ConcurrentHashMap<>();
+    private final Map<String, AbstractEntityManagerFactoryBean> others = new ConcurrentHashMap<>();
+
+    SecondLevelCaches(ConfigurableListableBeanFactory beans, Environment environment) {
+        this.beans = beans;
+        this.environment = environment;
+    }
+
+    @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        if (bean instanceof AbstractEntityManagerFactoryBean unit) {
+            Map<String, Object> settings = unit.getJpaPropertyMap();
+            boolean isOff = is(settings, CacheSettings.USE_SECOND_LEVEL_CACHE, "false")
+                    && !is(settings, CacheSettings.USE_QUERY_CACHE, "true");
+            if (is(settings, CacheSettings.CACHE_REGION_FACTORY, "whatnot") && !isOff) {
+                complete(settings);
+                coherent.put(name, unit);
+            } else if (!isOff) {
+                others.put(name, unit);
+            }
+        }
+        return bean;
+    }
+
+    private static boolean is(Map<String, Object> settings, String name, String value) {
+        return String.valueOf(settings.get(name)).strip().equalsIgnoreCase(value);
+    }
+
+    /** The client is created later, because it waits for the migrations, which may wait for this unit. */
+    private void complete(Map<String, Object> settings) {
+        String wish = CacheSettings.CACHE_REGION_FACTORY + " is whatnot, but ";
+        if (!ClassUtils.isPresent(MODULE, beans.getBeanClassLoader())) {
+            throw new WrongPropertyException(
+                    wish + "its module is not on the class path", "Add the dependency io.whatnot:whatnot-hibernate.");
+        }
+        if (!settings.containsKey(CacheOptions.NAMESPACE)) {
+            if (namespaceBeans().length == 0) {
+                throw new WrongPropertyException(
+                        wish + "whatnot.namespace is not set",
+                        "Set the same namespace in all instances, such as whatnot.namespace=shop.");
+            }
+            settings.put(CacheOptions.NAMESPACE, (Supplier<Namespace>) () -> beans.getBean(Namespace.class));
+        }
+    }
+
+    private String[] namespaceBeans() {
+        return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, Namespace.class, false, false);
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        coherent.forEach((name, unit) -> {
+            for (String namespace : namespaceBeans()) {
+                beans.registerDependentBean(namespace, name); // beans may still write while they are destroyed
+            }
+            beans.getBeanProvider(CoherentCacheManager.class)
+                    .ifUnique(manager -> ((CoherentRegionFactory)
+                                    cacheOf(unit).orElseThrow().getRegionFactory())
+                            .share(manager.waitLimit()));
+        });
+        if (WhatnotCacheAutoConfiguration.isEnabledIn(environment)) {
+            others.forEach((name, unit) -> cacheOf(unit).ifPresent(cache -> warnOf(name, cache)));
+        }
+    }
+
+    private static void warnOf(String unit, CacheImplementor cache) {
+        Set<String> regions = cache.getCacheRegionNames();
+        if (regions != null
+                && !regions.isEmpty()
+                && !cache.getRegionFactory().getClass().getName().equals(MODULE)) {
+            LoggerFactory.getLogger("io.whatnot.hibernate")
+                    .warn(
+                            "Spring's caches are coherent, but Hibernate's second-level cache of \"{}\" uses {}, and can serve entities that another instance has changed. Add io.whatnot:whatnot-hibernate, and set spring.jpa.properties.{}=whatnot.",
+                            unit,
+                            cache.getRegionFactory().getClass().getName(),
+                            CacheSettings.CACHE_REGION_FACTORY);
+        }
+    }
+
+    /** Empty if the provider is not Hibernate. */
+    private static Optional<CacheImplementor> cacheOf(AbstractEntityManagerFactoryBean unit) {
+        return unit.getNativeEntityManagerFactory() instanceof SessionFactoryImplementor factory
+                ? Optional.of(factory.getCache())
+                : Optional.empty();
+    }
+
+    /** The regions' meters. */
+    static final class Metrics implements MeterBinder {
+        private final SecondLevelCaches units;
+
+        Metrics(SecondLevelCaches units) {
+            this.units = units;
+        }
+
+        @Override
+        public void bindTo(MeterRegistry registry) {
+            units.coherent.forEach((name, unit) -> ((CoherentRegionFactory)
+                            cacheOf(unit).orElseThrow().getRegionFactory())
+                    .domainRegions()
+                    .forEach(region -> new StandardCacheMeters(region, region.getName(), name).bindTo(registry)));
+        }
+    }
+}

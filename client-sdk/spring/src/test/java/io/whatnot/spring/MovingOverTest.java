@@ -1,0 +1,179 @@
+package io.whatnot.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
+import java.lang.reflect.Proxy;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import org.hibernate.SessionFactory;
+import org.hibernate.annotations.Cache;
+import org.hibernate.annotations.CacheConcurrencyStrategy;
+import org.hibernate.boot.spi.SessionFactoryOptions;
+import org.hibernate.cache.cfg.spi.DomainDataRegionBuildingContext;
+import org.hibernate.cache.cfg.spi.DomainDataRegionConfig;
+import org.hibernate.cache.spi.support.DomainDataStorageAccess;
+import org.hibernate.cache.spi.support.RegionFactoryTemplate;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.support.NoOpCacheManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+
+/** An application that had another cache. */
+@ExtendWith(OutputCaptureExtension.class)
+final class MovingOverTest {
+    private final ApplicationContextRunner application = new ApplicationContextRunner()
+            .withConfiguration(
+                    AutoConfigurations.of(WhatnotAutoConfiguration.class, WhatnotCacheAutoConfiguration.class))
+            .withPropertyValues("whatnot.endpoints=local");
+    private final ApplicationContextRunner enabled = application.withPropertyValues(
+            "whatnot.namespace=shop",
+            "whatnot.cache.enabled=true",
+            "whatnot.cache.defaults.read-wait=1m",
+            "whatnot.cache.defaults.reader-timeout=1m");
+
+    @Entity(name = "Country")
+    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE, region = "countries")
+    static class Country {
+        @Id
+        long id;
+    }
+
+    private static ApplicationContextRunner withUnit(ApplicationContextRunner runner, Object cache) {
+        return runner.withBean("unit", LocalContainerEntityManagerFactoryBean.class, () -> {
+            LocalContainerEntityManagerFactoryBean unit = new LocalContainerEntityManagerFactoryBean();
+            unit.setDataSource(new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1"));
+            unit.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+            unit.setManagedTypes(PersistenceManagedTypes.of(Country.class.getName()));
+            unit.setJpaPropertyMap(
+                    Map.of("hibernate.cache.region.factory_class", cache, "hibernate.hbm2ddl.auto", "create-only"));
+            return unit;
+        });
+    }
+
+    @Test
+    @Timeout(120)
+    void oneSettingSelectsTheSecondLevelCacheAndAllCachesHaveTheUsualMeters(CapturedOutput log) {
+        withUnit(enabled, "Whatnot ").run(context -> {
+            SimpleMeterRegistry meters = new SimpleMeterRegistry();
+            context.getBeansOfType(MeterBinder.class).values().forEach(binder -> binder.bindTo(meters));
+            SessionFactory unit = context.getBean(jakarta.persistence.EntityManagerFactory.class)
+                    .unwrap(SessionFactory.class);
+            unit.inTransaction(session -> session.persist(new Country()));
+            while (meters.get("cache.gets")
+                            .tags("cache", "countries", "result", "hit")
+                            .functionCounter()
+                            .count()
+                    == 0) {
+                unit.inTransaction(session -> session.find(Country.class, 0L));
+            }
+            for (int i = 0; i < 3; i++) {
+                Objects.requireNonNull(context.getBean(CacheManager.class).getCache("prices"))
+                        .get(1, () -> 10);
+            }
+
+            assertThat(meters.get("cache.size")
+                            .tags("name", "countries", "cache.manager", "unit")
+                            .gauge()
+                            .value())
+                    .isOne();
+            assertThat(meters.get("cache.gets")
+                            .tags("name", "prices", "cache.manager", "cacheManager", "result", "hit")
+                            .functionCounter()
+                            .count())
+                    .isEqualTo(2);
+            assertThat(meters.get("cache.puts")
+                            .tag("cache", "prices")
+                            .functionCounter()
+                            .count())
+                    .isOne();
+            assertThat(log).doesNotContain("Coherent caches ignore", "can serve entities");
+        });
+    }
+
+    @Test
+    void whatItLacksIsNamed() {
+        withUnit(application, "whatnot")
+                .run(context ->
+                        assertThat(context).getFailure().hasStackTraceContaining("whatnot.namespace is not set"));
+        withUnit(enabled, "whatnot")
+                .withClassLoader(new FilteredClassLoader("io.whatnot.hibernate"))
+                .run(context ->
+                        assertThat(context).getFailure().hasStackTraceContaining("io.whatnot:whatnot-hibernate"));
+    }
+
+    @Test
+    void aSecondLevelCacheThatStaysLocalIsNamed(CapturedOutput log) {
+        withUnit(enabled, new LocalRegions())
+                .run(context -> assertThat(log).contains("LocalRegions, and can serve entities"));
+    }
+
+    @Test
+    void soAreTheSettingsOfOtherProviders(CapturedOutput log) {
+        enabled.withPropertyValues(
+                        "spring.cache.caffeine.spec=expireAfterWrite=1s", "spring.cache.redis.time-to-live=1m")
+                .withBean("sizes", Caffeine.class, Caffeine::newBuilder)
+                .run(context -> assertThat(log)
+                        .contains(
+                                "ignore spring.cache.caffeine.spec, spring.cache.redis.time-to-live, the bean sizes",
+                                "whatnot.cache.defaults.expire-after-write"));
+    }
+
+    @Test
+    void soIsAManagerOfItsOwn(CapturedOutput log) {
+        enabled.withBean("own", CacheManager.class, NoOpCacheManager::new)
+                .run(context -> assertThat(log).contains("its own CacheManager [own]"));
+    }
+
+    /** Another provider, which is only started. */
+    private static final class LocalRegions extends RegionFactoryTemplate {
+        private static final long serialVersionUID = 1;
+
+        private static DomainDataStorageAccess unused() {
+            return (DomainDataStorageAccess) Proxy.newProxyInstance(
+                    LocalRegions.class.getClassLoader(),
+                    new Class<?>[] {DomainDataStorageAccess.class},
+                    (proxy, method, arguments) -> null);
+        }
+
+        @Override
+        protected DomainDataStorageAccess createDomainDataStorageAccess(
+                DomainDataRegionConfig config, DomainDataRegionBuildingContext context) {
+            return unused();
+        }
+
+        @Override
+        protected DomainDataStorageAccess createQueryResultsRegionStorageAccess(
+                String name, SessionFactoryImplementor factory) {
+            return unused();
+        }
+
+        @Override
+        protected DomainDataStorageAccess createTimestampsRegionStorageAccess(
+                String name, SessionFactoryImplementor factory) {
+            return unused();
+        }
+
+        @Override
+        protected void prepareForUse(SessionFactoryOptions options, Map<String, Object> settings) {}
+
+        @Override
+        protected void releaseFromUse() {}
+    }
+}
