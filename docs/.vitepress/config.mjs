@@ -14,12 +14,12 @@ export default {
     sidebar: [
       { text: 'Write an application', items: [
         page('Tutorial', '/tutorial'), page('How Whatnot works', '/overview'), page('Java guide', '/java'), page('Spring Boot', '/spring'), page('Caching', '/caching'),
-        page('Deploying your service', '/elastic'), page('When something is wrong', '/troubleshooting'), page('Coming from Curator or Redisson', '/coming-from') ] },
+        page('Deploying your service', '/elastic'), page('When something is wrong', '/troubleshooting'), page('Coming from another system', '/coming-from') ] },
       { text: 'Run servers', items: [
         page('Running servers', '/operations'), page('Command line', '/cli'), page('Monitoring', '/monitoring'), page('Security', '/security'), page("etcd's clients", '/etcd'),
         page('Nodes with folders', '/embedded'), page('Upgrades', '/compatibility'), page('Changelog', '/CHANGELOG'), page('Performance', '/performance') ] },
       { text: 'The exact rules', items: [
-        page('Guarantees', '/guarantees'), page('The rules', '/semantics'), page('Elastic clusters', '/elastic-rules'), page('Caching', '/cache-rules'), page('Limits', '/limits'),
+        page('Guarantees', '/guarantees'), page('The rules', '/semantics'), page('Elastic clusters', '/elastic-rules'), page('Caching', '/cache-rules'), page('Hibernate', '/hibernate'), page('Limits', '/limits'),
         page('Errors', '/errors'), page('Protocol', '/protocol'), page('Glossary', '/glossary') ] },
       { text: 'Change Whatnot', items: [
         page('Contributing', '/contributing'), page('Architecture', '/architecture'), page('Decisions', '/decisions'), page('Lost state', '/amnesia'), page('Tests', '/testing') ] },

@@ -1,5 +1,7 @@
 package io.whatnot.ledger;
 
+import static org.awaitility.Awaitility.await;
+
 import io.whatnot.core.testing.proxy.FaultyProxy;
 import java.io.IOException;
 import java.nio.file.Path;

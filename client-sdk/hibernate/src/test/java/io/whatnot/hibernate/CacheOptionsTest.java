@@ -13,7 +13,7 @@ import org.hibernate.SessionFactory;
 import org.hibernate.cfg.Configuration;
 import org.junit.jupiter.api.Test;
 
-final class SettingsTest extends TwoInstances {
+final class CacheOptionsTest extends TwoInstances {
     private static final String PREFIX = "hibernate.cache.whatnot.";
 
     @Test

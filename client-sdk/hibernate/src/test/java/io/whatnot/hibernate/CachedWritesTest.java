@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** After each kind of write, each kind of read must equal the database. */
-final class WritesTest extends TwoInstances {
+final class CachedWritesTest extends TwoInstances {
     private static final Map<String, Function<Session, Object>> READS = Map.ofEntries(
             entry("entity", TwoInstances::price),
             entry("version", session -> product(session, 1).version),
@@ -146,8 +146,10 @@ final class WritesTest extends TwoInstances {
                         session.getTransaction().commit();
                     }
                 }),
-                Named.of("stateless", factory -> factory.inStatelessTransaction(WritesTest::rewrite)),
-                Named.of("stateless without a transaction", factory -> factory.inStatelessSession(WritesTest::rewrite)),
+                Named.of("stateless", factory -> factory.inStatelessTransaction(CachedWritesTest::rewrite)),
+                Named.of(
+                        "stateless without a transaction",
+                        factory -> factory.inStatelessSession(CachedWritesTest::rewrite)),
                 Named.of(
                         "stateless bulk",
                         factory -> factory.inStatelessTransaction(

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What transactions see of each other. */
-final class TransactionsTest extends TwoInstances {
+final class CachedTransactionsTest extends TwoInstances {
     private static long sum(Session session) {
         return session.createSelectionQuery("select sum(price) from Product", Long.class)
                 .setCacheable(true)
@@ -32,15 +32,15 @@ final class TransactionsTest extends TwoInstances {
     @Test
     void aReaderSeesAllOfACommitAsSoonAsTheDatabaseHasIt() {
         cached(TwoInstances::price);
-        cached(TransactionsTest::sum);
+        cached(CachedTransactionsTest::sum);
         nextCommit.set(connection -> {
             assertThat(readersPrice()).isEqualTo(10);
-            assertThat(reader.fromTransaction(TransactionsTest::sum)).isEqualTo(20);
+            assertThat(reader.fromTransaction(CachedTransactionsTest::sum)).isEqualTo(20);
             SessionFactory newcomer = start(cluster.client("newcomer"));
             newcomer.inTransaction(TwoInstances::price);
             connection.commit();
             assertThat(readersPrice()).isEqualTo(11);
-            assertThat(reader.fromTransaction(TransactionsTest::sum)).isEqualTo(21);
+            assertThat(reader.fromTransaction(CachedTransactionsTest::sum)).isEqualTo(21);
             assertThat(newcomer.fromTransaction(TwoInstances::price)).isEqualTo(11);
         });
         setPrice(11);
@@ -72,7 +72,7 @@ final class TransactionsTest extends TwoInstances {
         }
 
         assertThat(readersPrice()).isEqualTo(11);
-        assertThat(reader.fromTransaction(TransactionsTest::sum)).isEqualTo(22);
+        assertThat(reader.fromTransaction(CachedTransactionsTest::sum)).isEqualTo(22);
     }
 
     @Test
@@ -83,7 +83,7 @@ final class TransactionsTest extends TwoInstances {
         reader.inSession(view -> {
             sum(view);
             setPrice(11);
-            cached(TransactionsTest::sum);
+            cached(CachedTransactionsTest::sum);
             view.beginTransaction();
             assertThat(price(view)).isEqualTo(10);
             view.getTransaction().commit();
@@ -103,7 +103,7 @@ final class TransactionsTest extends TwoInstances {
     @Test
     void aTransactionSeesItsOwnWritesAndSharesNone() {
         cached(TwoInstances::price);
-        cached(TransactionsTest::sum);
+        cached(CachedTransactionsTest::sum);
         reader.inSession(session -> {
             session.beginTransaction();
             product(session, 1).price = 11;
@@ -116,7 +116,7 @@ final class TransactionsTest extends TwoInstances {
         });
 
         assertThat(cached(TwoInstances::price)).isEqualTo(10);
-        assertThat(cached(TransactionsTest::sum)).isEqualTo(20);
+        assertThat(cached(CachedTransactionsTest::sum)).isEqualTo(20);
     }
 
     @Test

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writers and their cluster fail around a commit. */
-final class FailuresTest extends TwoInstances {
+final class FailingCommitsTest extends TwoInstances {
     @BeforeEach
     void fillTheCache() {
         cached(TwoInstances::price);
