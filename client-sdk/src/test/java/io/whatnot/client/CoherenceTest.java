@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.Entry;
 import io.whatnot.client.internal.coherence.KeyHash;
+import io.whatnot.client.internal.coherence.Mark;
 import io.whatnot.client.internal.coherence.Update;
 import io.whatnot.client.internal.coherence.WriteSet;
 import io.whatnot.core.model.CacheKeys;
@@ -168,5 +169,18 @@ final class CoherenceTest extends CachingClients {
         assertThat(new WriteSet().add(reader, CacheKeys.of(KEY.asKey())).invalidate("writer", Duration.ofMinutes(1)))
                 .isCompletedExceptionally();
         assertThat(entry.isCurrent()).isFalse();
+    }
+
+    @Test
+    void aCacheThatReliesOnMarksStoresNothingWithANodeThatTellsOfNone() {
+        reader.requireMarks();
+        cluster.await(reader.subscribe());
+        Mark mark = writer.mark(CacheKeys.of(KEY.asKey()));
+        cluster.await(mark.ready());
+        cluster.await(reader.subscribe());
+        cluster.clock.passMillis(1_000);
+
+        assertThat(reader.beginLoad(KEY, null)).isNull();
+        assertThat(mark.release()).isCompleted();
     }
 }

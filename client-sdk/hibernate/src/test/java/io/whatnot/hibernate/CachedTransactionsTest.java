@@ -2,10 +2,13 @@ package io.whatnot.hibernate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.hibernate.Model.Basket;
 import io.whatnot.hibernate.Model.Product;
+import io.whatnot.hibernate.Model.Shelf;
 import java.sql.Connection;
 import java.sql.Savepoint;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -55,8 +58,8 @@ final class CachedTransactionsTest extends TwoInstances {
         AtomicReference<Session> old = new AtomicReference<>();
         nextCommit.set(connection -> {
             old.set(reader.openSession());
-            old.get().beginTransaction();
-            sum(old.get());
+            Objects.requireNonNull(old.get()).beginTransaction();
+            sum(Objects.requireNonNull(old.get()));
             connection.commit();
         });
         if (isNative) {
@@ -66,7 +69,7 @@ final class CachedTransactionsTest extends TwoInstances {
             writer.inTransaction(session -> product(session, 1).price = product(session, 2).price = 11);
         }
         cached(session -> product(session, 2));
-        try (Session session = old.get()) {
+        try (Session session = Objects.requireNonNull(old.get())) {
             assertThat(List.of(price(session), product(session, 2).price)).containsOnly(10);
             session.getTransaction().commit();
         }
@@ -162,5 +165,56 @@ final class CachedTransactionsTest extends TwoInstances {
 
             assertThat(readersPrice()).isEqualTo(before + 1);
         }
+    }
+
+    private static int productsOn(Session session, long shelf) {
+        return session.find(Shelf.class, shelf).products.size();
+    }
+
+    @Test
+    void aCollectionThatDiffersFromTheDatabaseIsNotStored() {
+        reader.inTransaction(session -> {
+            session.createSelectionQuery("from Shelf s join fetch s.products p where p.id = 1", Shelf.class)
+                    .list();
+            session.find(Shelf.class, 2L).products.add(product(session, 2));
+            assertThat(List.of(productsOn(session, 1), productsOn(session, 2))).containsExactly(1, 1);
+            session.clear();
+        });
+
+        reader.inTransaction(session -> assertThat(List.of(productsOn(session, 1), productsOn(session, 2)))
+                .containsExactly(2, 0));
+    }
+
+    @Test
+    void anUpdateCanTakeAnElementFromAnOwnerThatItHasNeverSeen() {
+        writer.inTransaction(session -> {
+            product(session, 1).price++;
+            reader.inTransaction(other -> other.createMutationQuery("update Product set shelf.id = 2 where id = 1")
+                    .executeUpdate());
+            assertThat(this.<Integer>cached(other -> productsOn(other, 2))).isOne();
+        });
+
+        reader.inTransaction(session -> assertThat(productsOn(session, 2)).isZero());
+    }
+
+    @Test
+    void aFilterHidesACachedEntity() {
+        cached(session -> session.find(Basket.class, 1L));
+        reader.inTransaction(session -> {
+            session.enableFilter("none");
+
+            assertThat(session.find(Basket.class, 1L)).isNull();
+        });
+    }
+
+    @Test
+    void anOwnerMayWaitForItsId() {
+        Basket basket = new Basket();
+        writer.inSession(session -> {
+            session.persist(basket);
+            session.beginTransaction().commit();
+        });
+
+        assertThat(basket.id).isEqualTo(2);
     }
 }

@@ -3,6 +3,8 @@ package io.whatnot.hibernate;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.hibernate.Model.Basket;
+import io.whatnot.hibernate.Model.Coupon;
 import io.whatnot.hibernate.Model.Label;
 import io.whatnot.hibernate.Model.Note;
 import io.whatnot.hibernate.Model.Product;
@@ -12,9 +14,11 @@ import io.whatnot.hibernate.Model.Stock;
 import io.whatnot.hibernate.Model.StockId;
 import jakarta.persistence.LockModeType;
 import java.math.BigDecimal;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -51,6 +55,8 @@ final class CachedWritesTest extends TwoInstances {
                     session -> session.find(Label.class, "sale").products.size()),
             entry("one-to-many", session -> session.find(Shelf.class, 1L).signs.size()),
             entry("inverse one-to-many", session -> productsOn(session, 1)),
+            entry("reference", session -> session.find(Basket.class, 1L).best != null),
+            entry("order column", session -> session.find(Coupon.class, 1L).place),
             entry("empty collection", session -> productsOn(session, 2)),
             entry("query", session -> query(session, "select sum(price) from Product")),
             entry("query of versions", session -> query(session, "select sum(version) from Product")),
@@ -91,6 +97,12 @@ final class CachedWritesTest extends TwoInstances {
                         session -> session.createSelectionQuery("from Product", Product.class)
                                 .setLockMode(LockModeType.OPTIMISTIC_FORCE_INCREMENT)
                                 .list()),
+                write(
+                        "forced version of a detached entity",
+                        session -> session.detach(
+                                session.find(Product.class, 1L, LockModeType.PESSIMISTIC_FORCE_INCREMENT))),
+                write("hidden target", session -> session.find(Coupon.class, 2L).spent = 1),
+                write("order", session -> Collections.reverse(session.find(Basket.class, 1L).coupons)),
                 write("insert", session -> session.persist(Product.of(3, session.getReference(Shelf.class, 2L)))),
                 write("insert of an uncached entity", session -> session.persist(new Note())),
                 write("delete", session -> session.remove(product(session, 2))),
@@ -202,17 +214,16 @@ final class CachedWritesTest extends TwoInstances {
                         "values",
                         "many-to-many",
                         "its inverse",
-                        "empty collection",
                         "query of an uncached entity"))
                 .allMatch(name -> {
                     cached(TwoInstances::price);
-                    return isHit(READS.get(name));
+                    return isHit(Objects.requireNonNull(READS.get(name)));
                 });
     }
 
     @Test
     void aTenantGetsNoEntityOfAnother() {
-        cached(READS.get("composite id"));
+        cached(Objects.requireNonNull(READS.get("composite id")));
         try (Session other =
                 reader.withOptions().tenantIdentifier((Object) "second").openSession()) {
             assertThat(other.find(Stock.class, STOCK)).isNull();

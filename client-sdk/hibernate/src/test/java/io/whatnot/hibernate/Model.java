@@ -5,12 +5,15 @@ import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Embeddable;
 import jakarta.persistence.EmbeddedId;
 import jakarta.persistence.Entity;
+import jakarta.persistence.GeneratedValue;
+import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
 import jakarta.persistence.ManyToMany;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.OrderBy;
+import jakarta.persistence.OrderColumn;
 import jakarta.persistence.Table;
 import jakarta.persistence.Version;
 import java.math.BigDecimal;
@@ -20,16 +23,26 @@ import java.util.List;
 import java.util.Set;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
+import org.hibernate.annotations.Filter;
+import org.hibernate.annotations.FilterDef;
 import org.hibernate.annotations.NaturalId;
 import org.hibernate.annotations.NaturalIdCache;
+import org.hibernate.annotations.SQLRestriction;
 import org.hibernate.annotations.TenantId;
 import org.jspecify.annotations.Nullable;
 
 /** The entities of the tests. */
 @SuppressWarnings("NullAway.Init")
 final class Model {
-    static final List<Class<?>> CLASSES =
-            List.of(Product.class, Shelf.class, Label.class, Stock.class, ProductView.class, Note.class);
+    static final List<Class<?>> CLASSES = List.of(
+            Product.class,
+            Shelf.class,
+            Label.class,
+            Stock.class,
+            ProductView.class,
+            Note.class,
+            Basket.class,
+            Coupon.class);
 
     private Model() {}
 
@@ -135,5 +148,37 @@ final class Model {
     static class Note {
         @Id
         long id;
+    }
+
+    @Entity(name = "Basket")
+    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+    @FilterDef(name = "none", defaultCondition = "1 = 0", applyToLoadByKey = true)
+    @Filter(name = "none")
+    static class Basket {
+        @Id
+        @GeneratedValue(strategy = GenerationType.IDENTITY)
+        Long id;
+
+        @ManyToOne
+        Coupon best;
+
+        @OneToMany
+        @JoinColumn(name = "basket")
+        @OrderColumn(name = "place")
+        @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+        List<Coupon> coupons = new ArrayList<>();
+    }
+
+    @Entity(name = "Coupon")
+    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+    @SQLRestriction("spent = 0")
+    static class Coupon {
+        @Id
+        long id;
+
+        int spent;
+
+        @Column(insertable = false, updatable = false)
+        Integer place;
     }
 }

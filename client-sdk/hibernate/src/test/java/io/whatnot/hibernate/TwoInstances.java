@@ -3,6 +3,8 @@ package io.whatnot.hibernate;
 import static org.awaitility.Awaitility.await;
 
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.hibernate.Model.Basket;
+import io.whatnot.hibernate.Model.Coupon;
 import io.whatnot.hibernate.Model.Label;
 import io.whatnot.hibernate.Model.Product;
 import io.whatnot.hibernate.Model.Shelf;
@@ -82,6 +84,14 @@ abstract class TwoInstances {
         Stock stock = new Stock();
         stock.id = STOCK;
         session.persist(stock);
+        Basket basket = new Basket();
+        for (long id = 1; id <= 2; id++) {
+            basket.best = new Coupon();
+            basket.best.id = id;
+            basket.coupons.add(basket.best);
+            session.persist(basket.best);
+        }
+        session.persist(basket);
     }
 
     @AfterEach

@@ -1,15 +1,16 @@
 package io.whatnot.spring;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.cache.CacheManager;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.ClassPathResource;
@@ -58,17 +59,22 @@ final class FormerCacheSettings implements SmartInitializingSingleton {
                     List.of(beans.getBeanNamesForType(CacheManager.class, false, false)));
             return;
         }
-        List<String> found = new ArrayList<>();
-        PREFIXES.forEach(prefix -> Binder.get(environment)
-                .bind(prefix, Bindable.mapOf(String.class, String.class))
-                .ifBound(values -> values.keySet().forEach(name -> found.add(prefix + "." + name))));
+        Set<String> found = new TreeSet<>();
+        for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+            if (source instanceof IterableConfigurationPropertySource names) {
+                names.stream()
+                        .map(Object::toString)
+                        .filter(name -> PREFIXES.stream().anyMatch(prefix -> name.startsWith(prefix + ".")))
+                        .forEach(found::add);
+            }
+        }
         FILES.stream().filter(file -> new ClassPathResource(file).exists()).forEach(found::add);
         Stream.of(beans.getBeanDefinitionNames())
                 .filter(this::configuresAnotherCache)
                 .forEach(name -> found.add("the bean " + name));
         if (!found.isEmpty()) {
             LOG.warn(
-                    "Coherent caches ignore {}. Move any expiry and size from there to whatnot.cache.defaults.expire-after-write and whatnot.cache.defaults.maximum-size, or to whatnot.cache.caches.NAME, and remove what nothing else uses.",
+                    "Coherent caches ignore {}. Move any expiry and size from there to whatnot.cache.defaults.expire-after-write and whatnot.cache.defaults.maximum-size, or to whatnot.cache.caches.NAME. Hibernate's regions need their own, spring.jpa.properties.hibernate.cache.whatnot.expire_after_write and .maximum_size. Then remove what nothing else uses.",
                     String.join(", ", found));
         }
     }

@@ -1,6 +1,7 @@
 package io.whatnot.spring;
 
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
@@ -27,9 +28,20 @@ final class MissingJCacheAnalyzer extends AbstractFailureAnalyzer<NoSuchBeanDefi
             return null;
         }
         return new FailureAnalysis(
-                "A bean needs a javax.cache.CacheManager, but with whatnot.cache.enabled=true Spring Boot makes none. "
-                        + failure.getMessage(),
-                "If it is for Hibernate's second-level cache, remove that bean, add the dependency io.whatnot:whatnot-hibernate, and set spring.jpa.properties.hibernate.cache.region.factory_class=whatnot. A JCache manager of your own would not be coherent.",
+                needy(failure)
+                        + " needs a javax.cache.CacheManager, but with whatnot.cache.enabled=true Spring Boot makes none.",
+                "If it is for Hibernate's second-level cache, remove that bean. Hibernate needs only the dependency io.whatnot:whatnot-hibernate, and spring.jpa.properties.hibernate.cache.region.factory_class=whatnot. A JCache manager of your own would not be coherent.",
                 cause);
+    }
+
+    /** The innermost bean that could not be created. */
+    private static String needy(Throwable failure) {
+        String name = "The application";
+        for (Throwable each = failure; each != null; each = each.getCause()) {
+            if (each instanceof BeanCreationException creation) {
+                name = "The bean \"" + creation.getBeanName() + "\"";
+            }
+        }
+        return name;
     }
 }

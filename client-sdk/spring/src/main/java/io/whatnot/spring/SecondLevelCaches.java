@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.whatnot.client.Namespace;
 import io.whatnot.hibernate.internal.CacheOptions;
 import io.whatnot.hibernate.internal.CoherentRegionFactory;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -74,8 +75,17 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
                         wish + "whatnot.namespace is not set",
                         "Set the same namespace in all instances, such as whatnot.namespace=shop.");
             }
-            settings.put(CacheOptions.NAMESPACE, (Supplier<Namespace>) () -> beans.getBean(Namespace.class));
+            settings.put(CacheOptions.NAMESPACE, (Supplier<Namespace>) this::namespace);
         }
+    }
+
+    private Namespace namespace() {
+        return beans.getBeanProvider(Namespace.class).getIfUnique(() -> {
+            throw new WrongPropertyException(
+                    "Hibernate's second-level cache needs one Namespace, but the application has "
+                            + List.of(namespaceBeans()),
+                    "Mark one of them as @Primary.");
+        });
     }
 
     private String[] namespaceBeans() {

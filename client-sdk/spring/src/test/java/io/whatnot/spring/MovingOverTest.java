@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -31,6 +32,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.mock.env.MockEnvironment;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
@@ -127,7 +129,9 @@ final class MovingOverTest {
     @Test
     void soAreTheSettingsOfOtherProviders(CapturedOutput log) {
         enabled.withPropertyValues(
-                        "spring.cache.caffeine.spec=expireAfterWrite=1s", "spring.cache.redis.time-to-live=1m")
+                        "spring.cache.caffeine.spec=expireAfterWrite=1s",
+                        "spring.cache.redis.time-to-live=1m",
+                        "spring.cache.jcache=")
                 .withBean("sizes", Caffeine.class, Caffeine::newBuilder)
                 .run(context -> assertThat(log)
                         .contains(
@@ -139,6 +143,19 @@ final class MovingOverTest {
     void soIsAManagerOfItsOwn(CapturedOutput log) {
         enabled.withBean("own", CacheManager.class, NoOpCacheManager::new)
                 .run(context -> assertThat(log).contains("its own CacheManager [own]"));
+    }
+
+    record NeedsJCache(javax.cache.CacheManager manager) {}
+
+    @Test
+    void aBeanThatNeedsJCacheGetsAdviceThatKeepsTheCachesCoherent() {
+        MockEnvironment environment = new MockEnvironment().withProperty("whatnot.cache.enabled", "true");
+        enabled.withBean("customizer", NeedsJCache.class).run(context -> {
+            FailureAnalysis analysis = new MissingJCacheAnalyzer(environment).analyze(context.getStartupFailure());
+
+            assertThat(analysis.getDescription()).startsWith("The bean \"customizer\" needs");
+            assertThat(analysis.getAction()).contains("whatnot-hibernate");
+        });
     }
 
     /** Another provider, which is only started. */

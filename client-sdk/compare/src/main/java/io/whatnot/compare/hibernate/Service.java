@@ -60,8 +60,12 @@ final class Service {
                 createByReference("instance" + i + ".items");
             }
             settings.getProperties().put("hibernate.connection.datasource", pools.get(i));
-            settings.getProperties()
-                    .put("hibernate.cache.whatnot.namespace", managers.get(i).namespace("compare"));
+            if (cache.equals("whatnot")) {
+                settings.getProperties()
+                        .put(
+                                "hibernate.cache.whatnot.namespace",
+                                managers.get(i).namespace("compare"));
+            }
             instances.add(settings.buildSessionFactory());
         }
         instances

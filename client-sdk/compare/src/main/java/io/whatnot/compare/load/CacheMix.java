@@ -61,13 +61,12 @@ public final class CacheMix {
     /** The time of one invalidation, after all instances but the writer have read its key. */
     public Load writeTime() {
         return Latency.of(
-                () -> instances.stream().skip(1).forEach(reader -> reader.get().applyAsLong(0)),
+                () -> instances.stream().skip(1).forEach(reader -> read(reader, 0)),
                 () -> instances.get(0).invalidate().accept(0));
     }
 
     private Load mix(double writes, ToDoubleFunction<Counts> figure) throws Exception {
-        Threads.forEach(
-                KEYS, key -> instances.forEach(instance -> instance.get().applyAsLong(key)));
+        Threads.forEach(KEYS, key -> instances.forEach(instance -> read(instance, key)));
         return length -> figure.applyAsDouble(run(writes, length));
     }
 
@@ -104,5 +103,9 @@ public final class CacheMix {
         }
         long least = invalidated.get(key);
         return instance.get().applyAsLong(key) >= least;
+    }
+
+    private static void read(SharedCache cache, int key) {
+        long unused = cache.get().applyAsLong(key);
     }
 }

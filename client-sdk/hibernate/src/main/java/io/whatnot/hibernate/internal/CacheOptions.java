@@ -5,6 +5,7 @@ import io.whatnot.cache.internal.WaitLimit;
 import io.whatnot.client.Namespace;
 import io.whatnot.core.input.Durations;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -28,6 +29,7 @@ public final class CacheOptions {
     private static final Pattern OF_OTHER_PROVIDER = Pattern.compile(
             "(hibernate\\.(javax\\.cache|cache\\.(infinispan|hazelcast|redisson|ehcache))|net\\.sf\\.ehcache)\\..*");
     private static final String ALL_REGIONS = "";
+    private static final Duration NEVER = ChronoUnit.FOREVER.getDuration();
 
     final Supplier<Namespace> namespace;
     volatile WaitLimit waitLimit = new WaitLimit(PREFIX + "waiting_max");
@@ -76,7 +78,7 @@ public final class CacheOptions {
             if (ofRegion.group(2).endsWith("size")) {
                 sizes.put(region, (long) count(text));
             } else {
-                expiries.put(region, duration(value));
+                expiries.put(region, text.equalsIgnoreCase("never") ? NEVER : duration(value));
             }
             return;
         }
@@ -115,8 +117,8 @@ public final class CacheOptions {
 
     Caffeine<Object, Object> storeOf(String region) {
         Caffeine<Object, Object> store = Caffeine.newBuilder().maximumSize(sizeOf(region));
-        Duration expiry = expiries.getOrDefault(region, expiries.get(ALL_REGIONS));
-        return expiry == null ? store : store.expireAfterWrite(expiry);
+        Duration expiry = expiries.getOrDefault(region, expiries.getOrDefault(ALL_REGIONS, NEVER));
+        return expiry.equals(NEVER) ? store : store.expireAfterWrite(expiry);
     }
 
     /** Those that have settings of their own. */

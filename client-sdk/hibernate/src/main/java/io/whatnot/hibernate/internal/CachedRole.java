@@ -1,17 +1,17 @@
 package io.whatnot.hibernate.internal;
 
+import org.hibernate.binder.internal.TenantIdBinder;
 import org.hibernate.cache.cfg.spi.DomainDataCachingConfig;
 import org.hibernate.cache.internal.DefaultCacheKeysFactory;
 import org.hibernate.cache.spi.DomainDataRegion;
 import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.cache.spi.access.CachedDomainDataAccess;
-import org.hibernate.cache.spi.access.CollectionDataAccess;
 import org.hibernate.cache.spi.access.EntityDataAccess;
 import org.hibernate.cache.spi.access.NaturalIdDataAccess;
 import org.hibernate.cache.spi.access.SoftLock;
+import org.hibernate.engine.spi.LoadQueryInfluencers;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
-import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +45,7 @@ abstract class CachedRole implements CachedDomainDataAccess {
 
     /** The disassembled id of the row on which a value depends. */
     Object idOf(SharedSessionContractImplementor session, Object key, Object value) {
-        return getCacheKeyId(key);
+        return DefaultCacheKeysFactory.staticGetEntityId(key);
     }
 
     public Object getCacheKeyId(Object key) {
@@ -54,7 +54,21 @@ abstract class CachedRole implements CachedDomainDataAccess {
 
     @Override
     public @Nullable Object get(SharedSessionContractImplementor session, Object key) {
-        return region.get(session, key, role);
+        return isFiltered(session) ? null : region.get(session, key, role);
+    }
+
+    /** Hibernate would serve an entity that a filter hides. The tenant is part of each key. */
+    boolean isFiltered(SharedSessionContractImplementor session) {
+        LoadQueryInfluencers active = session.getLoadQueryInfluencers();
+        return active.hasEnabledFilters()
+                && active.getEnabledFilterNames().stream()
+                        .anyMatch(filter -> !filter.equals(TenantIdBinder.FILTER_NAME)
+                                && active.getEnabledFilter(filter).isAppliedToLoadByKey())
+                && entity(session).isAffectedByEnabledFilters(active, true);
+    }
+
+    final EntityPersister entity(SharedSessionContractImplementor session) {
+        return session.getFactory().getMappingMetamodel().getEntityDescriptor(name);
     }
 
     @Override
@@ -65,7 +79,8 @@ abstract class CachedRole implements CachedDomainDataAccess {
     @Override
     public boolean putFromLoad(
             SharedSessionContractImplementor session, Object key, Object value, @Nullable Object version) {
-        return (!session.getCacheMode().isGetEnabled() || !contains(key))
+        return !isFiltered(session)
+                && (!session.getCacheMode().isGetEnabled() || !region.contains(key))
                 && region.put(session, key, value, role, Hashes.key(role, idOf(session, key, value)));
     }
 
@@ -124,6 +139,18 @@ abstract class CachedRole implements CachedDomainDataAccess {
             super(region, config);
         }
 
+        /** A lock may raise the version, which queries can read too. */
+        @Override
+        public void remove(SharedSessionContractImplementor session, Object key) {
+            super.remove(session, key);
+            EntityPersister entity = entity(session);
+            if (entity.isVersioned() && session.isTransactionInProgress()) {
+                SessionContext.of(session)
+                        .writes(changes ->
+                                region.factory.dependents().of(entity).always().forEach(changes::addGroup));
+            }
+        }
+
         @Override
         public Object generateCacheKey(
                 Object id, EntityPersister persister, SessionFactoryImplementor factory, @Nullable String tenant) {
@@ -158,18 +185,6 @@ abstract class CachedRole implements CachedDomainDataAccess {
         }
     }
 
-    static final class OfCollection extends CachedRole implements CollectionDataAccess {
-        OfCollection(DomainRegion region, DomainDataCachingConfig config) {
-            super(region, config);
-        }
-
-        @Override
-        public Object generateCacheKey(
-                Object id, CollectionPersister persister, SessionFactoryImplementor factory, @Nullable String tenant) {
-            return DefaultCacheKeysFactory.staticCreateCollectionKey(id, persister, factory, tenant);
-        }
-    }
-
     /** A value is the id of an entity, and lasts until that entity is written. So no writer needs to know the old natural id. */
     static final class OfNaturalId extends CachedRole implements NaturalIdDataAccess {
         OfNaturalId(DomainRegion region, DomainDataCachingConfig config) {
@@ -178,11 +193,7 @@ abstract class CachedRole implements CachedDomainDataAccess {
 
         @Override
         Object idOf(SharedSessionContractImplementor session, Object key, Object value) {
-            SessionFactoryImplementor factory = session.getFactory();
-            return factory.getMappingMetamodel()
-                    .getEntityDescriptor(name)
-                    .getIdentifierType()
-                    .disassemble(value, factory);
+            return entity(session).getIdentifierType().disassemble(value, session.getFactory());
         }
 
         @Override

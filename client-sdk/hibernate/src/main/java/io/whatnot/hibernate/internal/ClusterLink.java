@@ -75,7 +75,7 @@ final class ClusterLink implements WaitLimit.Subject {
         try {
             await(
                     options.waitLimit.admit(this, mark.ready()),
-                    "the transaction is refused before its commit, because other processes could keep old values in their second-level caches. Try again later");
+                    "the transaction is refused before its commit, because other processes could keep old values in their second-level caches. Repeat it when this process has its cluster again");
         } catch (RuntimeException e) {
             mark.cancel();
             throw e;

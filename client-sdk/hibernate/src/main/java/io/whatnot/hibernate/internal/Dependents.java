@@ -19,7 +19,10 @@ import org.hibernate.metamodel.mapping.SelectableConsumer;
 import org.hibernate.metamodel.mapping.internal.EntityCollectionPart;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.CompositeType;
 import org.hibernate.type.EntityType;
+import org.hibernate.type.ManyToOneType;
+import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
 /** What else a write outdates, by the tables of the mapping. Hibernate itself reports neither the inverse side nor a second mapping. */
@@ -28,8 +31,9 @@ final class Dependents {
      * What depends on the rows of an entity. All numbers are groups of {@link Hashes}.
      *
      * @param always its tables if queries are cached, and other roles on them
-     * @param ofUpdate the collections that sort or filter by its columns
-     * @param ofDeletion the collections that can contain it, but for the inverse ones
+     * @param inverses those in which a new row changes only one owner
+     * @param ofUpdate the roles that find, sort or hide it by its columns
+     * @param ofDeletion the same, and all collections that can contain it
      * @param owned its collections and their dependents
      */
     record OfEntity(
@@ -85,6 +89,9 @@ final class Dependents {
         cachedEntitiesOn(own)
                 .filter(other -> !isSameRoot(other, entity))
                 .forEach(other -> found.always.add(Hashes.role(other.getRootEntityName())));
+        entities.stream()
+                .filter(Dependents::isCached)
+                .forEach(other -> addReferrer(found, other, other.getPropertyTypes()));
         for (CollectionPersister collection : collections) {
             if (isSameRoot(collection.getOwnerEntityPersister(), entity)) {
                 found.owned.addAll(wholeOf(collection));
@@ -112,6 +119,9 @@ final class Dependents {
                     && owner.isReferenceToPrimaryKey()
                     && entity.getPropertyInsertability()[property]) {
                 found.inverses.add(new Inverse(collection.getOwnerEntityPersister(), role, property));
+                // Not even a version proves who the old owner was, since bulk statements need not raise it.
+                found.ofUpdate.add(role);
+                found.ofDeletion.add(role);
             } else {
                 found.always.add(role);
             }
@@ -129,7 +139,7 @@ final class Dependents {
         }
     }
 
-    /** Whether the element has an attribute on a column by which the collection finds it. */
+    /** Whether the element has an attribute on a column by which the collection finds or orders it. */
     private static boolean mapsKeyOf(EntityPersister element, PluralAttributeMapping collection) {
         Set<String> columns = new HashSet<>();
         SelectableConsumer add =
@@ -141,17 +151,34 @@ final class Dependents {
                 attribute.forEachSelectable(add);
             }
         });
-        return columns.contains(collection
-                .getKeyDescriptor()
-                .getKeyPart()
-                .getSelectable(0)
-                .getSelectionExpression()
-                .toLowerCase(Locale.ROOT));
+        return Stream.of(collection.getKeyDescriptor().getKeyPart(), collection.getIndexDescriptor())
+                .anyMatch(part -> part != null
+                        && columns.contains(
+                                part.getSelectable(0).getSelectionExpression().toLowerCase(Locale.ROOT)));
+    }
+
+    /** A cached reference is null or not as its target was hidden or missing at the load. */
+    private static void addReferrer(OfEntity found, EntityPersister referrer, Type[] properties) {
+        EntityPersister target = found.persister;
+        for (Type property : properties) {
+            if (property instanceof CompositeType embedded) {
+                addReferrer(found, referrer, embedded.getSubtypes());
+            } else if (property instanceof ManyToOneType reference
+                    && isSameRoot(reference.getAssociatedEntityPersister(target.getFactory()), target)) {
+                if (reference.isNullable() || target.hasWhereRestrictions()) { // the first stands for @NotFound
+                    found.always.add(Hashes.role(referrer.getRootEntityName()));
+                } else if (target.getSoftDeleteMapping() != null) {
+                    found.ofDeletion.add(Hashes.role(referrer.getRootEntityName()));
+                }
+            }
+        }
     }
 
     OfCollection of(CollectionPersister collection) {
         return byCollection.computeIfAbsent(collection.getRole(), name -> {
-            Set<Long> own = collection.isInverse() ? Set.of() : hashesOf(collection.getCollectionSpaces());
+            Set<Long> own = collection.isInverse() && !collection.hasIndex()
+                    ? Set.of()
+                    : hashesOf(collection.getCollectionSpaces());
             Set<Long> others = new HashSet<>();
             cachedEntitiesOn(own)
                     .filter(entity -> !collection.isOneToMany() || mapsKeyOf(entity, collection.getAttributeMapping()))
@@ -202,7 +229,6 @@ final class Dependents {
         OfEntity entity = of(persister);
         Set<Long> groups = new HashSet<>(isCached(persister) ? Set.of(entity.role) : Set.of());
         Stream.of(entity.always, entity.ofDeletion, entity.owned).forEach(groups::addAll);
-        entity.inverses.forEach(inverse -> groups.add(inverse.role));
         return groups;
     }
 

@@ -31,7 +31,7 @@ final class DomainRegion extends LocalRegion implements DomainDataRegion {
 
     @Override
     public CollectionDataAccess getCollectionDataAccess(NavigableRole role) {
-        return new CachedRole.OfCollection(this, find(config.getCollectionCaching(), role));
+        return new CachedCollection(this, find(config.getCollectionCaching(), role));
     }
 
     private DomainDataCachingConfig find(List<? extends DomainDataCachingConfig> all, NavigableRole role) {

@@ -34,6 +34,9 @@ final class SessionContext implements CacheTransactionSynchronization, Transacti
 
     final ClusterLink cluster;
 
+    /** The roles of the collections that it is loading for their own sake. */
+    final List<String> initializing = new ArrayList<>();
+
     private final CoherentRegionFactory factory;
     private final SharedSessionContractImplementor session;
     private final List<Runnable> loads = new ArrayList<>();
@@ -204,6 +207,7 @@ final class SessionContext implements CacheTransactionSynchronization, Transacti
             release = () -> {};
             loads.clear();
             inserted.clear();
+            initializing.clear();
         }
     }
 

@@ -27,6 +27,12 @@ public final class WhatnotBootstrap implements ServiceContributor, Integrator {
             registry.applySetting(CacheSettings.CACHE_REGION_FACTORY, new CoherentRegionFactory());
             registry.applySetting(CacheSettings.QUERY_CACHE_FACTORY, timestamps);
             registry.addInitiator(new StatementListener());
+        } else if (registry.getSettings().entrySet().stream()
+                .anyMatch(setting -> (setting.getKey() + "=" + (setting.getValue() instanceof String text ? text : ""))
+                        .matches("hibernate\\.cache\\.(whatnot\\..*|region.factory.*=\\s*whatnot\\s*)"))) {
+            CoherentRegionFactory.LOG.warn(
+                    "The settings mention Whatnot's second-level cache, but it is not in use. It needs exactly {}=whatnot.",
+                    CacheSettings.CACHE_REGION_FACTORY);
         }
     }
 
@@ -34,7 +40,9 @@ public final class WhatnotBootstrap implements ServiceContributor, Integrator {
     public void integrate(Metadata metadata, BootstrapContext context, SessionFactoryImplementor factory) {
         if (factory.getServiceRegistry().getService(RegionFactory.class) instanceof CoherentRegionFactory cache) {
             cache.serve(factory);
-            new WriteListener(cache).appendTo(factory.getServiceRegistry().requireService(EventListenerRegistry.class));
+            EventListenerRegistry events = factory.getServiceRegistry().requireService(EventListenerRegistry.class);
+            new WriteListener(cache).appendTo(events);
+            CachedCollection.listenTo(events);
             factory.addObserver(new SessionFactoryObserver() {
                 private static final long serialVersionUID = 1;
 

@@ -74,47 +74,38 @@ final class WriteListener
 
     @Override
     public void onPostUpdate(PostUpdateEvent event) {
-        replaced(sessionOf(event), event.getPersister(), event.getId(), event.getOldState(), event.getState());
+        replaced(sessionOf(event), event.getPersister(), event.getId(), false);
     }
 
     @Override
     public void onPostUpsert(PostUpsertEvent event) {
-        replaced(sessionOf(event), event.getPersister(), event.getId(), null, event.getState());
+        replaced(sessionOf(event), event.getPersister(), event.getId(), false);
     }
 
     @Override
     public void onPostDelete(PostDeleteEvent event) {
-        replaced(sessionOf(event), event.getPersister(), event.getId(), event.getDeletedState(), null);
+        replaced(sessionOf(event), event.getPersister(), event.getId(), true);
     }
 
-    /** Only a version proves that the row still had its old state, and so its old owners. */
     private void replaced(
             @Nullable SharedSessionContractImplementor session,
             EntityPersister persister,
             Object id,
-            @Nullable Object @Nullable [] before,
-            @Nullable Object @Nullable [] after) {
+            boolean isDeleted) {
         Dependents.OfEntity entity = factory.dependents().of(persister);
         note(session, entity, changes -> {
             entity.addRow(changes, id);
-            addOwners(changes, entity, persister.isVersioned() ? before : null, session);
-            if (after == null) {
-                entity.ofDeletion().forEach(changes::addGroup);
-            } else {
-                entity.ofUpdate().forEach(changes::addGroup);
-                addOwners(changes, entity, after, session);
-            }
+            (isDeleted ? entity.ofDeletion() : entity.ofUpdate()).forEach(changes::addGroup);
         });
     }
 
-    /** @param state null if any owner may have the row */
     private static void addOwners(
             Changes changes,
             Dependents.OfEntity entity,
-            @Nullable Object @Nullable [] state,
+            @Nullable Object[] state,
             @Nullable SharedSessionContractImplementor session) {
         for (Dependents.Inverse inverse : entity.inverses()) {
-            Object owner = state == null ? null : state[inverse.property()];
+            Object owner = state[inverse.property()];
             Object id = owner == null || session == null ? null : idOf(owner, inverse.owner(), session);
             if (id != null) {
                 changes.add(
@@ -122,7 +113,7 @@ final class WriteListener
                         inverse.owner()
                                 .getIdentifierType()
                                 .disassemble(id, inverse.owner().getFactory()));
-            } else if (state == null || owner != null) {
+            } else if (owner != null) {
                 changes.addGroup(inverse.role());
             }
         }
@@ -171,7 +162,7 @@ final class WriteListener
                         .getMappingMetamodel()
                         .getEntityDescriptor(event.getAffectedOwnerEntityName());
                 factory.dependents().of(owner).owned().forEach(changes::addGroup);
-            } else if (!persister.isInverse() && !(isNew && collection.empty())) {
+            } else if ((!persister.isInverse() || persister.hasIndex()) && !(isNew && collection.empty())) {
                 Dependents.OfCollection dependents = factory.dependents().of(persister);
                 dependents.others().forEach(changes::addGroup);
                 if (persister.hasCache() && !session.isTransactionInProgress()) {
@@ -181,7 +172,7 @@ final class WriteListener
         });
     }
 
-    private static @Nullable SharedSessionContractImplementor sessionOf(Object event) {
+    static @Nullable SharedSessionContractImplementor sessionOf(Object event) {
         try {
             return (SharedSessionContractImplementor)
                     GET_SESSION.get(event.getClass()).invoke(event);

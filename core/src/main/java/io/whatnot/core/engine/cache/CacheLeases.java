@@ -10,7 +10,9 @@ import io.whatnot.core.model.Target;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.lock.Lease;
 import io.whatnot.core.state.lock.Owner;
+import io.whatnot.core.state.tree.Elements;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +30,7 @@ record CacheLeases(Map<Long, List<Subscriber>> subscribers, CacheKeys updating, 
 
     static CacheLeases of(CachePaths cache, State state) {
         Map<Long, List<Subscriber>> subscribers = new LinkedHashMap<>();
-        List<CacheKeys> updating = marksOf(cache, state);
+        List<CacheKeys> updating = new ArrayList<>(marksOf(cache, state));
         boolean hasOtherReaders = false;
         List<Target> all = List.of(new Target(cache.root(), Scope.PREFIX, Mode.EXCLUSIVE));
         for (Lease lease : state.locks().heldAgainst(cache.namespace(), all, Owner.NOBODY)) {
@@ -54,13 +56,20 @@ record CacheLeases(Map<Long, List<Subscriber>> subscribers, CacheKeys updating, 
     }
 
     private static List<CacheKeys> marksOf(CachePaths cache, State state) {
+        AbsolutePath section;
+        try {
+            section = cache.resolve(CachePaths.MARKS);
+        } catch (IllegalArgumentException noRoom) {
+            return List.of();
+        }
         List<CacheKeys> marks = new ArrayList<>();
-        AbsolutePath section = cache.resolve(CachePaths.MARKS);
         if (state.elements().get(cache.namespace(), section) != null) {
-            state.elements()
-                    .below(cache.namespace(), section, false, section)
-                    .forEachRemaining(mark ->
-                            marks.add(CacheKeys.decode(mark.element().value().buffer())));
+            Iterator<Elements.Placed> all = state.elements().below(cache.namespace(), section, false, section);
+            for (int items = 0; all.hasNext() && items <= CacheKeys.ITEMS_MAX; ) {
+                CacheKeys mark = CacheKeys.decode(all.next().element().value().buffer());
+                items += Math.max(1, mark.size());
+                marks.add(items > CacheKeys.ITEMS_MAX ? CacheKeys.ALL : mark);
+            }
         }
         return marks;
     }
