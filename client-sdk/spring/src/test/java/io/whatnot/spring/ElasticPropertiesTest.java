@@ -272,7 +272,7 @@ final class ElasticPropertiesTest {
                         Thread.sleep(20);
                     }
                     SimpleMeterRegistry registry = new SimpleMeterRegistry();
-                    context.getBean(MeterBinder.class).bindTo(registry);
+                    context.getBean("whatnotMetrics", MeterBinder.class).bindTo(registry);
                     assertThat(registry.get("whatnot.copies").gauge().value()).isOne();
 
                     AvailabilityChangeEvent.publish(context, ReadinessState.REFUSING_TRAFFIC);

@@ -248,7 +248,7 @@ final class WhatnotAutoConfigurationTest {
             CompletableFuture<LossReason> told = context.getBean(Listener.class).told;
             assertThat(told.get(10, TimeUnit.SECONDS)).isEqualTo(LossReason.REVOKED);
             SimpleMeterRegistry registry = new SimpleMeterRegistry();
-            context.getBean(MeterBinder.class).bindTo(registry);
+            context.getBean("whatnotMetrics", MeterBinder.class).bindTo(registry);
             while (registry.get("whatnot.sessions.lost").functionCounter().count() == 0) {
                 Thread.sleep(10); // the other listener may be the first
             }

@@ -2,6 +2,7 @@ package io.whatnot.core.state.tree;
 
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Actor;
+import io.whatnot.core.model.CachePaths;
 import io.whatnot.core.model.ElementCommand.Condition;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result.Detail;
@@ -153,6 +154,22 @@ public final class Elements {
     }
 
     // ---- queries
+
+    /** Whether an element outlasts its session, and is neither a mere parent nor part of a coherent cache. May look at all. */
+    public boolean hasData() {
+        for (String namespace : namespaces()) {
+            for (Iterator<Placed> all = below(namespace, AbsolutePath.ROOT, true, AbsolutePath.ROOT); all.hasNext(); ) {
+                Placed each = all.next();
+                boolean isMereParent = each.element.value().equals(Value.NONE) && countBelow(namespace, each.path) > 0;
+                if (!isMereParent
+                        && each.element.ephemeralSession() == 0
+                        && CachePaths.around(namespace, each.path) == null) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
 
     /** What is registered at a path of a namespace, or null. A namespace that isn't there is like an empty one. */
     public @Nullable Element get(String namespace, AbsolutePath path) {

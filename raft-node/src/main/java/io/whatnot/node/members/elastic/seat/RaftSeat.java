@@ -4,16 +4,11 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.LogId;
-import com.google.common.collect.Iterators;
 import io.grpc.Status;
 import io.whatnot.core.engine.base.ReplicatedLog.SessionKey;
-import io.whatnot.core.model.AbsolutePath;
-import io.whatnot.core.model.CachePaths;
 import io.whatnot.core.model.Change;
-import io.whatnot.core.model.Value;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.lock.Owner;
-import io.whatnot.core.state.tree.Elements;
 import io.whatnot.node.raft.RaftPort;
 import io.whatnot.node.raft.Replica;
 import io.whatnot.node.raft.ReplicaOptions;
@@ -252,23 +247,8 @@ final class RaftSeat implements Seat {
     public boolean hasData() {
         Replica replica = log.replica();
         State state = replica == null ? null : replica.state();
-        if (state == null) {
-            return false;
-        }
-        Elements all = state.elements();
-        return !state.keys().spaces().isEmpty()
-                || all.namespaces().stream()
-                        .anyMatch(namespace -> Iterators.any(
-                                all.below(namespace, AbsolutePath.ROOT, true, AbsolutePath.ROOT),
-                                each -> isData(all, namespace, each)));
-    }
-
-    private static boolean isData(Elements all, String namespace, Elements.Placed placed) {
-        boolean isOnlyParent =
-                placed.element().value().equals(Value.NONE) && all.countBelow(namespace, placed.path()) > 0;
-        return !isOnlyParent
-                && placed.element().ephemeralSession() == 0
-                && CachePaths.around(namespace, placed.path()) == null;
+        return state != null
+                && (state.elements().hasData() || !state.keys().spaces().isEmpty());
     }
 
     @Override
