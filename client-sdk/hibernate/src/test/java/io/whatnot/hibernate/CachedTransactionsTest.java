@@ -28,8 +28,10 @@ final class CachedTransactionsTest extends TwoInstances {
     }
 
     @BeforeEach
-    void awaitTheCache() {
-        cached(session -> product(session, 2));
+    void awaitTheEndOfAllMarks() {
+        cached(session -> session.createNativeQuery("select 1", Integer.class)
+                .setCacheable(true)
+                .list());
     }
 
     @Test

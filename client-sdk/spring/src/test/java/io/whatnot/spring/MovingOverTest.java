@@ -31,8 +31,9 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.support.NoOpCacheManager;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.StandardEnvironment;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.mock.env.MockEnvironment;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
@@ -149,7 +150,10 @@ final class MovingOverTest {
 
     @Test
     void aBeanThatNeedsJCacheGetsAdviceThatKeepsTheCachesCoherent() {
-        MockEnvironment environment = new MockEnvironment().withProperty("whatnot.cache.enabled", "true");
+        StandardEnvironment environment = new StandardEnvironment();
+        environment
+                .getPropertySources()
+                .addFirst(new MapPropertySource("test", Map.of("whatnot.cache.enabled", "true")));
         enabled.withBean("customizer", NeedsJCache.class).run(context -> {
             FailureAnalysis analysis = new MissingJCacheAnalyzer(environment).analyze(context.getStartupFailure());
 
