@@ -65,6 +65,17 @@
               <outputFile>${project.build.directory}/libraries.txt</outputFile>
             </configuration>
           </execution>
+          <execution>
+            <id>older-libraries</id>
+            <phase>test-compile</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem><groupId>com.lmax</groupId><artifactId>disruptor</artifactId><version>3.4.4</version></artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/older</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

@@ -300,6 +300,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
         CurrentSecret secret = node.secret();
         NettyChannels channels =
                 secret != null ? new NettyChannels(secret) : new NettyChannels(checkedTls(), cluster, node.isElastic());
+        channels.connectDirectly();
         ClientManager manager = connect(channels, options, onNamespace, release);
         if (node.isElastic()) {
             manager.followOwnInstance(node.foundingMillis(), node::waitsFor, node::status);

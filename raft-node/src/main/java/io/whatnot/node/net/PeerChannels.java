@@ -59,6 +59,7 @@ public final class PeerChannels {
 
     private static NettyChannelBuilder builder(String endpoint, ChannelCredentials credentials) {
         return NettyChannelBuilder.forTarget(Endpoints.target(endpoint), credentials)
+                .proxyDetector(address -> null) // the JVM's proxy is for the way out
                 .maxInboundMessageSize(FRAME_BYTES_MAX)
                 .flowControlWindow(WINDOW_BYTES)
                 .keepAliveTime(NodeChannel.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)

@@ -199,7 +199,8 @@ public final class Replica implements AutoCloseable {
         // Heartbeats need none of the node's locks. Those of a leader that hangs would prevent an election for ever.
         nodeOptions.setSilent(() -> hangs || rules.hangs());
         nodeOptions.setInitialConf(initial);
-        Node started = JRaftNodes.start(group, PeerIds.of(rules.self()), nodeOptions, store.volatileFolder(), queues);
+        Node started = JRaftNodes.start(
+                group, PeerIds.of(rules.self()), nodeOptions, store.volatileFolder(), options.ownsHeap(), queues);
         if (started == null) {
             fatal.stop("its log and its snapshots do not belong together. " + store.remedy());
             return false;

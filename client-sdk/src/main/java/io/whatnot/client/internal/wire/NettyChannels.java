@@ -3,6 +3,7 @@ package io.whatnot.client.internal.wire;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.ProxyDetector;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoopGroup;
@@ -49,6 +50,9 @@ public final class NettyChannels implements AutoCloseable {
     /** The endpoints that have had a channel lately. */
     private final Set<String> opened = ConcurrentHashMap.newKeySet();
 
+    /** Null for the JVM's settings. */
+    private @Nullable ProxyDetector proxies;
+
     /**
      * Creates an instance without opening a channel.
      *
@@ -83,6 +87,11 @@ public final class NettyChannels implements AutoCloseable {
         this.loops = Leftovers.withoutThreadLocals(SharedEventLoops.OF_PROCESS::acquire);
     }
 
+    /** Ignores the JVM's HTTP proxy, which is not for the way between instances. Call it before {@link #wire}. */
+    public void connectDirectly() {
+        proxies = address -> null;
+    }
+
     /**
      * Returns a wire over these channels. Close the wire before the channels.
      *
@@ -108,6 +117,7 @@ public final class NettyChannels implements AutoCloseable {
         PlainClient plain = new PlainClient(Offer.PLAIN);
         ChannelFactory<SocketChannel> sockets = () -> plain.prepare(new NioSocketChannel());
         return NettyChannelBuilder.forTarget(Endpoints.target(endpoint), credentials)
+                .proxyDetector(proxies)
                 .defaultServiceConfig(opened.add(endpoint) ? null : SHUFFLED)
                 .eventLoopGroup(loops)
                 .channelFactory(sockets)

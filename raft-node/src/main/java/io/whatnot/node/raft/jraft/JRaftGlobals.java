@@ -19,15 +19,17 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * What JRaft keeps for the whole process: static thread pools, and a handler for SIGUSR2. JRaft has no API to release
- * them, and each would keep the class loader of an application that has closed its node.
+ * them, and each would keep the class loader of an application that has closed its node. The Flight Recorder needs that signal, so only a
+ * node with a process of its own gets the handler.
  *
- * <p>After the last node, the pools' idle threads end, and the signal gets its earlier handler. No pool is shut down,
- * so a later node, or an application that uses JRaft itself, still works. The next node undoes both changes. This needs
+ * <p>After the last node, the pools' idle threads end. No pool is shut down,
+ * so a later node, or an application that uses JRaft itself, still works. The next node undoes that. This needs
  * reflection; if another version of JRaft or Java defeats it, nodes work as usual, and log a warning.
  */
 public final class JRaftGlobals {
@@ -68,8 +70,8 @@ public final class JRaftGlobals {
     private final IdentityHashMap<NodeOptions, ExecutorService[]> senders = new IdentityHashMap<>();
     /** What the next node has to do, because the last one has released everything. */
     private final List<Change> atFirstStart = new ArrayList<>(List.of(this::loadJRaft, JRaftGlobals::keepFewThreads));
-    /** What the last node has to do besides releasing the pools. */
-    private final List<Change> atLastStop = new ArrayList<>();
+    /** Null on Windows, and if the application has used JRaft first. */
+    private @Nullable Object signalHandler;
 
     private JRaftGlobals() {}
 
@@ -87,11 +89,16 @@ public final class JRaftGlobals {
     }
 
     /** Call before JRaft's node is created. Call {@link #release} with the same options after it has stopped. */
-    synchronized void acquire(RaftNodeOptions options, Path descriptions) {
+    synchronized void acquire(RaftNodeOptions options, Path descriptions, boolean ownsProcess) {
         keepDescriptionsIn(descriptions);
         // JRaft's pool keeps up to 256 buffers for each thread, also after it has ended, and they only ever get larger.
         System.getProperties().putIfAbsent("jraft.recyclers.maxCapacityPerThread", "0");
         makeAll(atFirstStart);
+        atFirstStart.clear();
+        Object handler = signalHandler;
+        if (ownsProcess && handler != null) {
+            makeAll(List.of(() -> handle(handler)));
+        }
         ThreadFactory threads = Threads.named("whatnot-raft-appends-");
         // With the log in memory they handle only failures. More than one would leave a thread for each former peer.
         ExecutorService[] own = new ExecutorService[options.logOnDisk() ? Utils.APPEND_ENTRIES_THREADS_SEND : 1];
@@ -115,8 +122,9 @@ public final class JRaftGlobals {
         if (own != null) {
             Arrays.stream(own).forEach(ExecutorService::shutdown);
             if (senders.isEmpty() && NodeManager.getInstance().getAllNodes().isEmpty()) {
-                POOLS.forEach(pool -> atLastStop.add(() -> letThreadsEnd(pool)));
-                makeAll(atLastStop);
+                makeAll(POOLS.stream()
+                        .<Change>map(pool -> () -> letThreadsEnd(pool))
+                        .toList());
             }
         }
     }
@@ -129,7 +137,6 @@ public final class JRaftGlobals {
                 LOG.warn("a closed node may leave a thread or a signal handler of JRaft: {}", e.toString());
             }
         }
-        changes.clear();
     }
 
     private static void keepFewThreads() throws ReflectiveOperationException {
@@ -165,22 +172,7 @@ public final class JRaftGlobals {
         } finally {
             installed = handle(earlier);
         }
-        if (!installed.equals(ignoring())) { // otherwise the application has used JRaft first, and owns the handler
-            install(installed);
-        }
-    }
-
-    private void install(Object handler) throws ReflectiveOperationException {
-        Object found = handle(handler);
-        // The handler of another application's JRaft would keep that application's class loader.
-        Object earlier = found.getClass().getName().startsWith(JRAFT) ? ignoring() : found;
-        atLastStop.add(() -> {
-            Object latest = handle(earlier);
-            if (!latest.equals(handler)) {
-                handle(latest); // installed after ours
-            }
-            atFirstStart.add(() -> install(handler));
-        });
+        signalHandler = installed.equals(ignoring()) ? null : installed;
     }
 
     /** Sets the handler of SIGUSR2, and returns the previous one. The compiler warns of any direct use of these classes. */

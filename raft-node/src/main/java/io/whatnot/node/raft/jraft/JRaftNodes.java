@@ -24,8 +24,13 @@ public final class JRaftNodes {
      * @param queues null if JRaft keeps its own threads
      */
     public static @Nullable Node start(
-            String group, PeerId self, RaftNodeOptions options, Path descriptions, @Nullable JRaftQueues queues) {
-        JRaftGlobals.INSTANCE.acquire(options, descriptions);
+            String group,
+            PeerId self,
+            RaftNodeOptions options,
+            Path descriptions,
+            boolean ownsProcess,
+            @Nullable JRaftQueues queues) {
+        JRaftGlobals.INSTANCE.acquire(options, descriptions, ownsProcess);
         NodeManager.getInstance().addAddress(self.getEndpoint());
         Node made = RaftServiceFactory.createRaftNode(group, self);
         boolean started = false;

@@ -1,5 +1,6 @@
 package io.whatnot.node.raft.jraft;
 
+import com.google.common.base.Throwables;
 import com.lmax.disruptor.EventFactory;
 import com.lmax.disruptor.EventHandler;
 import com.lmax.disruptor.RingBuffer;
@@ -7,6 +8,10 @@ import com.lmax.disruptor.Sequence;
 import com.lmax.disruptor.SequenceBarrier;
 import com.lmax.disruptor.WaitStrategy;
 import io.whatnot.node.net.LogLoop;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,6 +25,8 @@ import java.util.function.Predicate;
 final class LoopQueue<T> {
     /** After this many events, the loop attends to its connections. */
     private static final int TURN = 256;
+
+    private static final MethodHandle IS_PUBLISHED = findIsPublished();
 
     /** What a queue does with its events. */
     record Rules<T>(EventHandler<T> handler, Predicate<T> isQuick, boolean othersWait, Failure<T> failure) {}
@@ -107,9 +114,27 @@ final class LoopQueue<T> {
         }
     }
 
-    @SuppressWarnings("deprecation") // only for sequences that the ring may have passed, and the gate prevents that
+    /** The answer is wrong only for sequences that the ring has passed, and the gate prevents that. */
     private boolean isPublished(long sequence) {
-        return ring.isPublished(sequence);
+        try {
+            return (boolean) IS_PUBLISHED.invokeExact(ring, sequence);
+        } catch (Throwable e) {
+            Throwables.throwIfUnchecked(e);
+            throw new AssertionError(e);
+        }
+    }
+
+    /** Disruptor 4 has renamed the method, and an application may bring either version. */
+    private static MethodHandle findIsPublished() {
+        for (String name : List.of("isAvailable", "isPublished")) {
+            try {
+                return MethodHandles.publicLookup()
+                        .findVirtual(RingBuffer.class, name, MethodType.methodType(boolean.class, long.class));
+            } catch (ReflectiveOperationException ofOtherVersion) {
+                // The next name may fit.
+            }
+        }
+        throw new LinkageError("a node needs com.lmax:disruptor 3.4 or 4; set one of these versions in your build");
     }
 
     /** Has at most one task in its executor. */

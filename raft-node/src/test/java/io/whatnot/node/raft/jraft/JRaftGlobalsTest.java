@@ -23,7 +23,7 @@ final class JRaftGlobalsTest {
     /** JRaft takes the next executor for each new address. */
     private static long threadsFor(int peers, boolean logOnDisk, Path folder) {
         RaftNodeOptions options = new RaftNodeOptions("test", "n1", null, logOnDisk);
-        JRaftGlobals.INSTANCE.acquire(options, folder.resolve("volatile"));
+        JRaftGlobals.INSTANCE.acquire(options, folder.resolve("volatile"), false);
         try {
             return Stream.generate(options.getAppendEntriesExecutors()::next)
                     .limit(peers)
