@@ -76,12 +76,16 @@ final class CacheOptionsTest extends TwoInstances {
         System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
         try {
             start(readerClient, "hibernate.javax.cache.uri=ehcache.xml", PREFIX + "regions.prodcts.maximum_size=1");
+            start(
+                    readerClient,
+                    "hibernate.cache.region.factory_class=org.hibernate.cache.internal.NoCachingRegionFactory");
         } finally {
             System.setErr(usual);
         }
 
         assertThat(log.toString(StandardCharsets.UTF_8))
-                .contains("hibernate.javax.cache.uri has no effect", "[prodcts] have no effect");
+                .contains(
+                        "hibernate.javax.cache.uri has no effect", "[prodcts] have no effect", "but it is not in use");
     }
 
     @Test

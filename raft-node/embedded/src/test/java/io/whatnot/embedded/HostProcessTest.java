@@ -104,7 +104,7 @@ final class HostProcessTest {
 
     @Test
     void theProxyForTheWayOutIsNotUsed() throws Exception {
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             // The last flag makes the JDK treat loopback like any other address.
             requireSuccessWith(
                     CLASS_PATH,

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The settings below {@code hibernate.cache.whatnot}, checked. */
 public final class CacheOptions {
-    private static final String PREFIX = "hibernate.cache.whatnot.";
+    static final String PREFIX = "hibernate.cache.whatnot.";
 
     /** A {@link Namespace}, or a {@link Supplier} that the first session asks for one. */
     public static final String NAMESPACE = PREFIX + "namespace";

@@ -1,5 +1,6 @@
 package io.whatnot.hibernate.internal;
 
+import java.util.Map;
 import org.hibernate.SessionFactory;
 import org.hibernate.SessionFactoryObserver;
 import org.hibernate.boot.Metadata;
@@ -13,6 +14,7 @@ import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.integrator.spi.Integrator;
 import org.hibernate.service.spi.ServiceContributor;
 import org.hibernate.service.spi.SessionFactoryServiceRegistry;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Installs the cache if the settings ask for it. It is no registered strategy, because Hibernate chooses the only one of those unasked, and
@@ -21,19 +23,26 @@ import org.hibernate.service.spi.SessionFactoryServiceRegistry;
 public final class WhatnotBootstrap implements ServiceContributor, Integrator {
     @Override
     public void contribute(StandardServiceRegistryBuilder registry) {
-        if (registry.getSettings().get(CacheSettings.CACHE_REGION_FACTORY) instanceof String name
-                && name.strip().equalsIgnoreCase("whatnot")) {
+        if (isOurName(registry.getSettings().get(CacheSettings.CACHE_REGION_FACTORY))) {
             TimestampsCacheFactory timestamps = (cache, region) -> new TableTimestamps(region);
             registry.applySetting(CacheSettings.CACHE_REGION_FACTORY, new CoherentRegionFactory());
             registry.applySetting(CacheSettings.QUERY_CACHE_FACTORY, timestamps);
             registry.addInitiator(new StatementListener());
-        } else if (registry.getSettings().entrySet().stream()
-                .anyMatch(setting -> (setting.getKey() + "=" + (setting.getValue() instanceof String text ? text : ""))
-                        .matches("hibernate\\.cache\\.(whatnot\\..*|region.factory.*=\\s*whatnot\\s*)"))) {
+        } else if (registry.getSettings().entrySet().stream().anyMatch(WhatnotBootstrap::mentionsTheCache)) {
             CoherentRegionFactory.LOG.warn(
                     "The settings mention Whatnot's second-level cache, but it is not in use. It needs exactly {}=whatnot.",
                     CacheSettings.CACHE_REGION_FACTORY);
         }
+    }
+
+    private static boolean mentionsTheCache(Map.Entry<?, ?> setting) {
+        String name = String.valueOf(setting.getKey());
+        return name.startsWith(CacheOptions.PREFIX)
+                || (name.startsWith("hibernate.cache.region.") && isOurName(setting.getValue()));
+    }
+
+    private static boolean isOurName(@Nullable Object value) {
+        return value instanceof String name && name.strip().equalsIgnoreCase("whatnot");
     }
 
     @Override
