@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.hibernate.Model.Basket;
 import io.whatnot.hibernate.Model.Coupon;
+import io.whatnot.hibernate.Model.Draft;
 import io.whatnot.hibernate.Model.Label;
 import io.whatnot.hibernate.Model.Note;
 import io.whatnot.hibernate.Model.Product;
@@ -62,6 +63,7 @@ final class CachedWritesTest extends TwoInstances {
             entry("query of versions", session -> query(session, "select sum(version) from Product")),
             entry("query of a join table", session -> query(session, "select count(*) from Product p join p.labels")),
             entry("query of an uncached entity", session -> query(session, "select count(*) from Note")),
+            entry("query of an uncached version", session -> query(session, "select sum(version) from Draft")),
             entry(
                     "native query",
                     session -> session.createNativeQuery("select max(price) from Product", Integer.class)
@@ -101,6 +103,27 @@ final class CachedWritesTest extends TwoInstances {
                         "forced version of a detached entity",
                         session -> session.detach(
                                 session.find(Product.class, 1L, LockModeType.PESSIMISTIC_FORCE_INCREMENT))),
+                write("version forced by a query, and cleared", session -> {
+                    session.createSelectionQuery("from Product", Product.class)
+                            .setLockMode(LockModeType.PESSIMISTIC_FORCE_INCREMENT)
+                            .list();
+                    session.clear();
+                }),
+                write("forced version of an uncached entity, and cleared", session -> {
+                    session.find(Draft.class, 1L, LockModeType.PESSIMISTIC_FORCE_INCREMENT);
+                    session.clear();
+                }),
+                write("versions forced after the load, and cleared", session -> {
+                    session.lock(session.find(Draft.class, 1L), LockModeType.PESSIMISTIC_FORCE_INCREMENT);
+                    session.lock(product(session, 1), LockModeType.PESSIMISTIC_FORCE_INCREMENT);
+                    session.clear();
+                }),
+                write("version forced in a child session", session -> {
+                    try (Session child =
+                            session.sessionWithOptions().connection().openSession()) {
+                        child.find(Draft.class, 1L, LockModeType.PESSIMISTIC_FORCE_INCREMENT);
+                    }
+                }),
                 write("hidden target", session -> session.find(Coupon.class, 2L).spent = 1),
                 write("order", session -> Collections.reverse(session.find(Basket.class, 1L).coupons)),
                 write("insert", session -> session.persist(Product.of(3, session.getReference(Shelf.class, 2L)))),

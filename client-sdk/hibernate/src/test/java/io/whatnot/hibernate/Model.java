@@ -41,6 +41,7 @@ final class Model {
             Stock.class,
             ProductView.class,
             Note.class,
+            Draft.class,
             Basket.class,
             Coupon.class);
 
@@ -148,6 +149,16 @@ final class Model {
     static class Note {
         @Id
         long id;
+    }
+
+    /** It is not cached either. */
+    @Entity(name = "Draft")
+    static class Draft {
+        @Id
+        long id = 1;
+
+        @Version
+        int version;
     }
 
     @Entity(name = "Basket")

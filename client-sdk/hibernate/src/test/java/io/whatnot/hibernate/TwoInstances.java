@@ -92,6 +92,7 @@ abstract class TwoInstances {
             session.persist(basket.best);
         }
         session.persist(basket);
+        session.persist(new Model.Draft());
     }
 
     @AfterEach

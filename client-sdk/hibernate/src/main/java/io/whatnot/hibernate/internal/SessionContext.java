@@ -7,14 +7,11 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.hibernate.LockMode;
 import org.hibernate.StatelessSession;
 import org.hibernate.cache.spi.CacheTransactionSynchronization;
 import org.hibernate.dialect.PostgreSQLDialect;
-import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.jdbc.internal.LogicalConnectionProvidedImpl;
 import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
@@ -165,28 +162,12 @@ final class SessionContext implements CacheTransactionSynchronization, Transacti
     public void beforeCompletion() {
         if (session instanceof StatelessSession) {
             factory.addAnonymousWritesSince(sinceNanos, changes);
-        } else {
-            addForcedVersions();
         }
         if (!changes.isEmpty()) {
             release = cluster.beforeCommit(changes);
         }
         phase = Phase.COMMITTING;
         committingNanos = System.nanoTime();
-    }
-
-    /** A lock that raises a version fires no event. */
-    private void addForcedVersions() {
-        for (Map.Entry<Object, EntityEntry> each :
-                session.getPersistenceContextInternal().reentrantSafeEntityEntries()) {
-            EntityEntry entry = each.getValue();
-            if (entry.getLockMode() == LockMode.OPTIMISTIC_FORCE_INCREMENT
-                    || entry.getLockMode() == LockMode.PESSIMISTIC_FORCE_INCREMENT) {
-                Dependents.OfEntity entity = factory.dependents().of(entry.getPersister());
-                entity.addRow(changes, entry.getId());
-                entity.always().forEach(changes::addGroup);
-            }
-        }
     }
 
     /** A commit that has failed may still take effect, so its mark stays. A rollback may not undo all, as after MySQL's TRUNCATE. */

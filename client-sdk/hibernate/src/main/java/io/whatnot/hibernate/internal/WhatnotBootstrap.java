@@ -11,6 +11,7 @@ import org.hibernate.cache.spi.TimestampsCacheFactory;
 import org.hibernate.cfg.CacheSettings;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
+import org.hibernate.event.spi.EventType;
 import org.hibernate.integrator.spi.Integrator;
 import org.hibernate.service.spi.ServiceContributor;
 import org.hibernate.service.spi.SessionFactoryServiceRegistry;
@@ -25,9 +26,11 @@ public final class WhatnotBootstrap implements ServiceContributor, Integrator {
     public void contribute(StandardServiceRegistryBuilder registry) {
         if (isOurName(registry.getSettings().get(CacheSettings.CACHE_REGION_FACTORY))) {
             TimestampsCacheFactory timestamps = (cache, region) -> new TableTimestamps(region);
-            registry.applySetting(CacheSettings.CACHE_REGION_FACTORY, new CoherentRegionFactory());
+            CoherentRegionFactory regions = new CoherentRegionFactory();
+            registry.applySetting(CacheSettings.CACHE_REGION_FACTORY, regions);
             registry.applySetting(CacheSettings.QUERY_CACHE_FACTORY, timestamps);
             registry.addInitiator(new StatementListener());
+            registry.addInitiator(new ForcedVersionListener(regions));
         } else if (registry.getSettings().entrySet().stream().anyMatch(WhatnotBootstrap::mentionsTheCache)) {
             CoherentRegionFactory.LOG.warn(
                     "The settings mention Whatnot's second-level cache, but it is not in use. It needs exactly {}=whatnot.",
@@ -51,6 +54,7 @@ public final class WhatnotBootstrap implements ServiceContributor, Integrator {
             cache.serve(factory);
             EventListenerRegistry events = factory.getServiceRegistry().requireService(EventListenerRegistry.class);
             new WriteListener(cache).appendTo(events);
+            events.getEventListenerGroup(EventType.POST_LOAD).appendListener(new ForcedVersionListener(cache));
             CachedCollection.listenTo(events);
             factory.addObserver(new SessionFactoryObserver() {
                 private static final long serialVersionUID = 1;
