@@ -341,6 +341,26 @@ public final class Engine implements ReplicatedLog.Listener, AutoCloseable {
         return lastKnown.newest();
     }
 
+    /** Whether {@link #lastKnownState} may be older than what this node knew before its start. */
+    public boolean isReplaying() {
+        return !hasCaughtUp() && lastKnown.replayed() == null;
+    }
+
+    /** Runs a task when this node has applied all that is committed now, or has failed to learn what that is. The task must not block. */
+    public void afterReadIndex(Runnable task) {
+        log.readIndex(new ReplicatedLog.ReadIndexCallback() {
+            @Override
+            public void caughtUp() {
+                task.run();
+            }
+
+            @Override
+            public void failed(String why) {
+                task.run();
+            }
+        });
+    }
+
     // ---- from the log
 
     @Override

@@ -10,6 +10,7 @@ import io.whatnot.core.state.State;
 import io.whatnot.core.state.access.Access;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,20 @@ public final class Gatekeeper {
         this.hasSecret = hasSecret;
         this.jsonWebTokens = jsonWebTokens;
         this.audit = audit;
-        this.passwords = new Passwords(() -> engine.lastKnownState().access(), logins, System::nanoTime, clock);
+        this.passwords = new Passwords(
+                () -> engine.lastKnownState().access(),
+                engine::isReplaying,
+                check -> engine.afterReadIndex(() -> executeUnlessStopped(logins, check)),
+                System::nanoTime,
+                clock);
+    }
+
+    private static void executeUnlessStopped(Executor logins, Runnable check) {
+        try {
+            logins.execute(check);
+        } catch (RejectedExecutionException stopped) {
+            // the node has closed the caller's connection
+        }
     }
 
     /** Whether callers must authenticate: true if this node's settings or the cluster enable access control. */

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -46,6 +47,8 @@ public final class Passwords {
     private static final PasswordHash DUMMY = PasswordHash.dummy();
 
     private static final Outcome WRONG = new Outcome.Wrong("wrong user name or password");
+    private static final Outcome BEHIND = new Outcome.NotNow(
+            "this node has started, and may not know the newest passwords yet; try again, or ask another node");
     private static final Outcome BUSY = new Outcome.NotNow("too many logins at the same time; try again in a second");
 
     /** The result of a login. */
@@ -80,6 +83,7 @@ public final class Passwords {
     }
 
     private final Supplier<Access> access;
+    private final BooleanSupplier isBehind;
     private final Executor executor;
     private final LongSupplier nanoTime;
     private final InstantSource clock;
@@ -98,17 +102,24 @@ public final class Passwords {
 
     /**
      * @param access the newest users of this node
+     * @param isBehind whether those are too old to call a password wrong
      * @param executor runs the password checks, one at a time
      * @param nanoTime a monotonic clock
      * @param clock the wall clock, for the expiry time of tokens
      */
-    public Passwords(Supplier<Access> access, Executor executor, LongSupplier nanoTime, InstantSource clock) {
-        this(access, executor, nanoTime, clock, PasswordHash::matches);
+    public Passwords(
+            Supplier<Access> access,
+            BooleanSupplier isBehind,
+            Executor executor,
+            LongSupplier nanoTime,
+            InstantSource clock) {
+        this(access, isBehind, executor, nanoTime, clock, PasswordHash::matches);
     }
 
     /** @param matches the slow comparison of a hash with a password */
     Passwords(
             Supplier<Access> access,
+            BooleanSupplier isBehind,
             Executor executor,
             LongSupplier nanoTime,
             InstantSource clock,
@@ -116,6 +127,7 @@ public final class Passwords {
         this.matches = matches;
         this.clock = clock;
         this.access = access;
+        this.isBehind = isBehind;
         this.executor = executor;
         this.nanoTime = nanoTime;
         new SecureRandom().nextBytes(processKey);
@@ -229,6 +241,7 @@ public final class Passwords {
     }
 
     private Outcome check(Attempt attempt, String password) {
+        Outcome refusal = isBehind.getAsBoolean() ? BEHIND : WRONG;
         Access now = access.get();
         if (!now.isOn()) {
             return new Outcome.NotNow("access control is not enabled yet; try again");
@@ -238,7 +251,8 @@ public final class Passwords {
         // A login further ahead in the queue may have had the same password.
         boolean right = isKnown(attempt.user, hash, password) || isRight(attempt.user, hash, password);
         if (account == null || !right) {
-            return failed(attempt);
+            failed(attempt);
+            return refusal;
         }
         synchronized (this) {
             failures.remove(attempt);
@@ -271,13 +285,12 @@ public final class Passwords {
         }
     }
 
-    private synchronized Outcome failed(Attempt attempt) {
+    private synchronized void failed(Attempt attempt) {
         Failures own = failures.computeIfAbsent(attempt, first -> new Failures());
         own.count++;
         long pause = own.count < FREE_FAILURES
                 ? 0
                 : Math.min(PAUSE_MILLIS_MAX, 1_000L << Math.min(own.count - FREE_FAILURES, 10));
         own.notBeforeNanos = nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(pause);
-        return WRONG;
     }
 }

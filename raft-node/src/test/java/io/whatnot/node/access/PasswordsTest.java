@@ -18,15 +18,15 @@ import org.junit.jupiter.api.Test;
 /** Guessing is slow even if the node has cached the right password. */
 final class PasswordsTest {
     /** The hash of "right", with one round. */
-    private static final PasswordHash HASH =
+    static final PasswordHash HASH =
             new PasswordHash("pbkdf2-sha512:1:" + "A".repeat(22) + "==:2v8EuxtORlewsmScEZrIATVI5wlU7U29FK3WKzFLWCo=");
 
     private final Access access = new Access(new Edit());
     private final List<Runnable> checks = new ArrayList<>();
     private long nanos;
     private int hashed;
-    private final Passwords passwords =
-            new Passwords(() -> access, checks::add, () -> nanos, InstantSource.system(), (hash, password) -> {
+    private final Passwords passwords = new Passwords(
+            () -> access, () -> false, checks::add, () -> nanos, InstantSource.system(), (hash, password) -> {
                 hashed++;
                 return hash.matches(password);
             });
