@@ -32,7 +32,7 @@ public interface NamespaceManager extends AutoCloseable {
 
     /**
      * Makes this process an instance of an elastic cluster: the instances of your service form the cluster, however they come
-     * and go, and need no folder. Returns at once; requests wait for the cluster. Needs the module {@code whatnot-embedded}.
+     * and go, and need no folder. Returns at once; requests wait for the cluster. Needs {@code whatnot-all} or {@code whatnot-embedded}.
      * For options and exceptions, see {@link Builder#withPeers} and {@link Builder#build}.
      *
      * @param cluster the name of the cluster, the same in all instances
@@ -123,6 +123,7 @@ public interface NamespaceManager extends AutoCloseable {
      * calling thread is interrupted while functions run, this method returns, and the client closes in the background.
      *
      * <p>An instance of an {@linkplain #elastic elastic} cluster then hands its part to the others. This can take up to 20 s.
+     * The last manager of an application also waits until Whatnot's threads have ended, for at most 2 s.
      */
     @Override
     void close();
@@ -226,7 +227,7 @@ public interface NamespaceManager extends AutoCloseable {
 
         /**
          * Makes this process an instance of an elastic cluster, which grows and shrinks with your service. Needs {@link
-         * #cluster}, and the module {@code whatnot-embedded} or {@code whatnot-raft-node}. Call {@link #build} at the end.
+         * #cluster}, and {@code whatnot-all}, {@code whatnot-embedded} or {@code whatnot-raft-node}. Call {@link #build} at the end.
          *
          * <p>An instance listens at its {@linkplain #withAddress address} and at the next port. Unless that is a loopback address, or
          * its peers are {@link Peers#jdbc}, it needs the text that {@code whatnot secret} prints: in the variable {@code WHATNOT_SECRET}, or by {@link Tls#secret(String)}. To do

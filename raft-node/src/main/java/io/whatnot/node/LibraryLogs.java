@@ -17,14 +17,15 @@ import org.slf4j.LoggerFactory;
  * Keeps the Raft library out of an application's log. It reports each normal step, many of them as warnings, and the node
  * says in its own words what matters. A level that the user has set stays, and so does everything if debugging is on.
  *
- * <p>SLF4J can't set levels, so this knows the common back ends. With another one, it does nothing.
+ * <p>SLF4J can't set levels, so this knows the common back ends. Others, such as JBoss's, may follow the JDK's levels.
  */
 final class LibraryLogs {
     private static final String JRAFT = "com.alipay.sofa.jraft";
 
     private static final List<Map.Entry<String, String>> LEVELS = List.of(
             Map.entry(JRAFT + ".core.NodeImpl", "OFF"), // it logs each lost leadership as an error
-            Map.entry(JRAFT, "ERROR"));
+            Map.entry(JRAFT, "ERROR"),
+            Map.entry("io.scalecube.cluster", "ERROR"));
 
     /** The JDK forgets the level of a logger that nobody holds. */
     private static final List<Logger> HELD = new ArrayList<>();
@@ -32,17 +33,27 @@ final class LibraryLogs {
     private LibraryLogs() {}
 
     static synchronized void quiet() {
+        quietGrpc();
         try {
             Object factory = LoggerFactory.getILoggerFactory();
             switch (factory.getClass().getName()) {
                 case "ch.qos.logback.classic.LoggerContext" -> logback(factory);
                 case "org.apache.logging.slf4j.Log4jLoggerFactory" -> log4j(factory);
                 case "org.slf4j.simple.SimpleLoggerFactory" -> simple();
-                case "org.slf4j.jul.JDK14LoggerFactory" -> jdk();
-                default -> {}
+                default -> jdk();
             }
         } catch (ReflectiveOperationException | IOException | RuntimeException e) {
             LoggerFactory.getLogger(LibraryLogs.class).debug("the level of {} can't be set", JRAFT, e);
+        }
+    }
+
+    /** It logs a stack trace for each client that leaves with unread answers. The application's own servers have other threads. */
+    private static void quietGrpc() {
+        Logger grpc = Logger.getLogger("io.grpc.netty.NettyServerHandler");
+        if (grpc.getFilter() == null && !grpc.isLoggable(Level.FINE)) {
+            grpc.setFilter(line -> line.getLevel().equals(Level.SEVERE)
+                    || !Thread.currentThread().getName().startsWith("whatnot-"));
+            HELD.add(grpc);
         }
     }
 

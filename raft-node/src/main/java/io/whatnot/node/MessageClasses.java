@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  * such messages, so these warnings are dropped. Those about the application's own classes stay.
  */
 final class MessageClasses {
+    private static final String JRAFT = "com.alipay.sofa.jraft.";
     private static final List<Class<?>> FILES = Stream.concat(
                     Stream.of(V1.class, ElasticMessages.class), JRaftMessages.FILES.stream())
             .toList();
@@ -31,7 +32,7 @@ final class MessageClasses {
     static synchronized void useAll() {
         Logger protobuf = Logger.getLogger(GeneratedMessage.class.getName());
         Filter earlier = protobuf.getFilter();
-        protobuf.setFilter(warning -> !String.valueOf(warning.getMessage()).contains("com.alipay.sofa.jraft.")
+        protobuf.setFilter(warning -> !String.valueOf(warning.getMessage()).contains(JRAFT)
                 && (earlier == null || earlier.isLoggable(warning)));
         try {
             for (Class<?> file : FILES) {
@@ -39,22 +40,17 @@ final class MessageClasses {
             }
         } catch (ReflectiveOperationException | InvalidProtocolBufferException e) {
             throw new LinkageError("a class of messages can't be used; check the version of protobuf-java", e);
-        } catch (NoSuchMethodError e) { // JRaft's classes call a method that protobuf had removed for some versions
-            throw new IllegalStateException(
-                    "a node in an application needs protobuf-java 4.32.1 or newer, because the Raft library can't read"
-                            + " its messages with the one on the class path. Raise that version in your build",
-                    e);
         } finally {
             protobuf.setFilter(earlier);
         }
     }
 
     private static void use(Class<?> type) throws ReflectiveOperationException, InvalidProtocolBufferException {
-        if (type.isEnum()) {
-            Class.forName(type.getName(), true, type.getClassLoader());
-        } else if (Message.class.isAssignableFrom(type)) {
+        if (Message.class.isAssignableFrom(type) && type.getName().startsWith(JRAFT)) {
             Message empty = (Message) type.getMethod("getDefaultInstance").invoke(null);
             empty.getParserForType().parsePartialFrom(ByteString.EMPTY);
+        } else if (type.isEnum() || Message.class.isAssignableFrom(type)) {
+            Class.forName(type.getName(), true, type.getClassLoader());
         }
         for (Class<?> nested : type.getDeclaredClasses()) {
             use(nested);

@@ -1,10 +1,11 @@
 package io.whatnot.node;
 
+import io.whatnot.core.wire.Relocation;
 import io.whatnot.node.config.NodeConfig;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The libraries that only some settings need. The artifact whatnot-embedded leaves them out. */
+/** The libraries that only some settings need. The artifacts whatnot-all and whatnot-embedded leave them out. */
 final class OptionalLibraries {
     private record Need(String setting, Predicate<NodeConfig> isSet, String library, String someClass) {}
 
@@ -25,6 +26,11 @@ final class OptionalLibraries {
                     config -> config.listenHttp() != null,
                     "Jackson 3",
                     "tools.jackson.core.JsonGenerator"),
+            new Need(
+                    "listen.http",
+                    config -> config.listenHttp() != null,
+                    "protobuf-java-util",
+                    "com.google.protobuf.util.JsonFormat"),
             new Need("listen.etcd", config -> config.etcd() != null, "Jackson 3", "tools.jackson.core.JsonGenerator"),
             new Need(
                     "access.auditLog",
@@ -51,9 +57,16 @@ final class OptionalLibraries {
                 .map(need -> "the setting " + need.setting + " needs " + need.library)
                 .toList();
         if (!missing.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "a library is not on the class path: " + String.join("; ", missing)
-                            + ". Add the dependency io.whatnot:whatnot-raft-node, which has all libraries, or remove the setting");
+            throw new IllegalArgumentException("a library is not on the class path: " + String.join("; ", missing)
+                    + (Relocation.isActive()
+                            ? ". Replace whatnot-all by the separate artifacts and"
+                            : ". Add the dependency")
+                    + " io.whatnot:whatnot-raft-node, which has all libraries, or remove the setting");
         }
+    }
+
+    /** The jar whatnot-all always has the adapter for OpenTelemetry. */
+    static boolean allowTracing(ClassLoader loader) {
+        return !Relocation.isActive() || loader.getResource("io/opentelemetry/api/GlobalOpenTelemetry.class") != null;
     }
 }

@@ -11,6 +11,7 @@ import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.CurrentSecret;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.GrpcWire;
+import io.whatnot.core.wire.SharedThreads;
 import io.whatnot.core.wire.TlsFiles;
 import io.whatnot.node.access.AccessControl;
 import io.whatnot.node.access.NodeHosts;
@@ -61,6 +62,7 @@ public final class WhatnotNode implements AutoCloseable {
     private static final long CLIENTS_POLL_MILLIS = 5;
 
     private final NodeConfig config;
+    private final SharedThreads shared = SharedThreads.use();
     private final ExecutorService reads = new GrowingPool("whatnot-reads", 1, 2);
     private final ExecutorService watches = new GrowingPool("whatnot-watches", 1, 1);
     private final @Nullable ExecutorService queueSteps;
@@ -123,7 +125,9 @@ public final class WhatnotNode implements AutoCloseable {
                     reads,
                     watches,
                     peers);
-            ServiceLoader.load(Tracing.class).findFirst().ifPresent(engine::trace);
+            if (OptionalLibraries.allowTracing(WhatnotNode.class.getClassLoader())) {
+                ServiceLoader.load(Tracing.class).findFirst().ifPresent(engine::trace);
+            }
             if (queueSteps != null) {
                 engine.logQueues(new QueueLog(queueSteps, LoggerFactory.getLogger("whatnot.queue")::info));
             }
@@ -502,6 +506,7 @@ public final class WhatnotNode implements AutoCloseable {
     }
 
     private void stopThreads() {
+        shared.release();
         reads.shutdown();
         watches.shutdown();
         if (queueSteps != null) {

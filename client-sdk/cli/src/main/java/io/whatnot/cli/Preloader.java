@@ -3,6 +3,7 @@ package io.whatnot.cli;
 import io.grpc.LoadBalancerRegistry;
 import io.grpc.NameResolverRegistry;
 import io.whatnot.core.protocol.v1.WhatnotGrpc;
+import io.whatnot.core.wire.SharedThreads;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.logging.Level;
@@ -57,6 +58,7 @@ final class Preloader {
     }
 
     private static void load() {
+        SharedThreads.use(); // for good: a process that is about to exit need not wait for its threads
         grpcLogger = Logger.getLogger("io.grpc");
         grpcLogger.setLevel(Level.OFF); // commands explain connection problems in their own words
         for (String name : CLASSES) {

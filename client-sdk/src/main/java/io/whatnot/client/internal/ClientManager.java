@@ -25,6 +25,7 @@ import io.whatnot.client.internal.embedded.OwnNode;
 import io.whatnot.client.internal.lease.Holdings;
 import io.whatnot.client.internal.lease.LeaseKeeper;
 import io.whatnot.client.internal.recipe.RecipeContext;
+import io.whatnot.client.internal.session.ClientSession;
 import io.whatnot.client.internal.session.Requests;
 import io.whatnot.client.internal.session.SessionKeeper;
 import io.whatnot.client.internal.watch.WatchStream;
@@ -79,6 +80,7 @@ public final class ClientManager implements NamespaceManager {
     private final Supplier<NamespaceManager> ownNamespaces;
     private final Runnable release;
     private final AtomicBoolean released = new AtomicBoolean();
+    private volatile Runnable afterClosing = () -> {};
     /** Completes when the session is closed; null until that has begun. Guarded by the lock. */
     private @Nullable CompletableFuture<Void> ended;
     /** The client that sends admin commands; null if this client sends them itself. */
@@ -141,7 +143,8 @@ public final class ClientManager implements NamespaceManager {
         return namespace;
     }
 
-    private Namespace named(String name) {
+    /** Like {@link #namespace}, but the builder's options are not applied to it. */
+    public Namespace named(String name) {
         new NamespaceCommand.Create(name); // validates the name by the cluster's rules
         return new ClientNamespace(
                 requests,
@@ -298,6 +301,17 @@ public final class ClientManager implements NamespaceManager {
         }
     }
 
+    /** The id of the present session; 0 if there is none. */
+    public long sessionId() {
+        return lock.get(() ->
+                Optional.ofNullable(keeper.current()).map(ClientSession::id).orElse(0L));
+    }
+
+    /** Sets the last step of closing. */
+    void afterClosing(Runnable step) {
+        afterClosing = step;
+    }
+
     /** Sends admin commands through another client, because nodes accept them only from trusted clients. */
     void administerBy(Supplier<NamespaceManager> client) {
         operator = client;
@@ -357,7 +371,11 @@ public final class ClientManager implements NamespaceManager {
     private void letGo() {
         lock.run(keeper.sender()::close);
         if (released.compareAndSet(false, true)) {
-            release.run();
+            try {
+                release.run();
+            } finally {
+                afterClosing.run();
+            }
         }
     }
 }

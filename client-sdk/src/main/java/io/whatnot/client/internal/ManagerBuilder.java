@@ -8,6 +8,7 @@ import io.whatnot.client.Prune;
 import io.whatnot.client.Raft;
 import io.whatnot.client.Recovered;
 import io.whatnot.client.Tls;
+import io.whatnot.client.internal.base.ClassPath;
 import io.whatnot.client.internal.base.ClientOptions;
 import io.whatnot.client.internal.base.Durations;
 import io.whatnot.client.internal.base.IdleLimits;
@@ -30,6 +31,7 @@ import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.core.wire.CurrentSecret;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.Leftovers;
+import io.whatnot.core.wire.SharedThreads;
 import io.whatnot.core.wire.ThisProcess;
 import io.whatnot.core.wire.Tokens;
 import io.whatnot.core.wire.Wire;
@@ -240,7 +242,21 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
                 .distinct()
                 .toList();
         ClientOptions options = options(list, onRecovered);
-        return connect(new NettyChannels(checkedTls(), cluster, false), options, namespace -> {}, () -> {});
+        return start(
+                ClassPath.Need.NETWORK,
+                () -> connect(new NettyChannels(checkedTls(), cluster, false), options, namespace -> {}, () -> {}));
+    }
+
+    private static NamespaceManager start(ClassPath.Need need, Supplier<ClientManager> start) {
+        SharedThreads threads = SharedThreads.use();
+        try {
+            ClientManager manager = ClassPath.checked(need, start);
+            manager.afterClosing(threads::releaseAndWait);
+            return manager;
+        } catch (RuntimeException | Error e) {
+            threads.releaseAndWait();
+            throw e;
+        }
     }
 
     private ClientManager connect(
@@ -253,6 +269,10 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
 
     @Override
     public NamespaceManager build() {
+        return start(ClassPath.Need.NODE, this::withNode);
+    }
+
+    private ClientManager withNode() {
         NodeOptions.Plan plan = nodeOptions.plan(cluster, tls, System.getenv());
         if (tls == null) {
             tls = plan.clientTls();
@@ -300,7 +320,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
         CurrentSecret secret = node.secret();
         NettyChannels channels =
                 secret != null ? new NettyChannels(secret) : new NettyChannels(checkedTls(), cluster, node.isElastic());
-        channels.connectDirectly();
+        channels.useInsideNode();
         ClientManager manager = connect(channels, options, onNamespace, release);
         if (node.isElastic()) {
             manager.followOwnInstance(node.foundingMillis(), node::waitsFor, node::status);
@@ -361,6 +381,10 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     @Override
     public NamespaceManager local() {
         requireNoNode("local()");
+        return start(ClassPath.Need.LOCAL, this::withEngine);
+    }
+
+    private ClientManager withEngine() {
         ClientOptions options = options(InProcessWire.ENDPOINT); // validates the options before anything starts
         SystemScheduler scheduler = new SystemScheduler("whatnot-local");
         Engine engine = new Engine(
@@ -432,7 +456,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
             ManagerBuilder local = new ManagerBuilder();
             local.name = options.name();
             local.loggers = options.loggers();
-            return local.local();
+            return local.withEngine();
         });
         return new ClientManager(
                 options,

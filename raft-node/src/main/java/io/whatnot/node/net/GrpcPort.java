@@ -9,14 +9,24 @@ import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
+import io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.whatnot.core.wire.plain.PlainConnection;
 import io.whatnot.core.wire.plain.PlainServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.GeneralSecurityException;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Prepares a gRPC server on a {@link BoundedListener}, with plain frames. The {@link Reception} does its TLS. */
@@ -56,14 +66,43 @@ public final class GrpcPort {
         if (!(credentials instanceof TlsServerCredentials tls)) {
             return null;
         }
-        return GrpcSslContexts.configure(NodeTransport.serverTls(tls))
-                .clientAuth(
-                        switch (tls.getClientAuth()) {
-                            case NONE -> ClientAuth.NONE;
-                            case OPTIONAL -> ClientAuth.OPTIONAL;
-                            case REQUIRE -> ClientAuth.REQUIRE;
-                        })
-                .build();
+        ClientAuth clients = switch (tls.getClientAuth()) {
+            case NONE -> ClientAuth.NONE;
+            case OPTIONAL -> ClientAuth.OPTIONAL;
+            case REQUIRE -> ClientAuth.REQUIRE;
+        };
+        return OpenSsl.isAvailable()
+                ? GrpcSslContexts.configure(NodeTransport.serverTls(tls))
+                        .clientAuth(clients)
+                        .build()
+                : tlsOfJdk(tls, clients);
+    }
+
+    /** What gRPC would configure. Netty's builder first tests the JDK with an encrypted key store, which slows down a start. */
+    private static SslContext tlsOfJdk(TlsServerCredentials tls, ClientAuth clients) throws IOException {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(
+                    tls.getKeyManagers().toArray(KeyManager[]::new),
+                    tls.getTrustManagers().toArray(TrustManager[]::new),
+                    null);
+            ApplicationProtocolConfig http2 = new ApplicationProtocolConfig(
+                    ApplicationProtocolConfig.Protocol.ALPN,
+                    ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                    ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                    ApplicationProtocolNames.HTTP_2);
+            return new JdkSslContext(
+                    context,
+                    false,
+                    Http2SecurityUtil.CIPHERS,
+                    SupportedCipherSuiteFilter.INSTANCE,
+                    http2,
+                    clients,
+                    null,
+                    false);
+        } catch (GeneralSecurityException e) {
+            throw new IOException("this Java can't set up TLS: " + e.getMessage(), e);
+        }
     }
 
     /** Tells the calls of a connection what the reception has set up. */

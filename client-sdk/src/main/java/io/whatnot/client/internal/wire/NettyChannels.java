@@ -17,6 +17,7 @@ import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.core.wire.Leftovers;
 import io.whatnot.core.wire.NodeChannel;
+import io.whatnot.core.wire.SharedThreads;
 import io.whatnot.core.wire.TlsFiles;
 import io.whatnot.core.wire.Tokens;
 import io.whatnot.core.wire.Wire;
@@ -46,7 +47,7 @@ public final class NettyChannels implements AutoCloseable {
 
     private final @Nullable TlsFiles files;
     private final ChannelCredentials credentials;
-    private final EventLoopGroup loops;
+    private EventLoopGroup loops;
     /** The endpoints that have had a channel lately. */
     private final Set<String> opened = ConcurrentHashMap.newKeySet();
 
@@ -87,8 +88,9 @@ public final class NettyChannels implements AutoCloseable {
         this.loops = Leftovers.withoutThreadLocals(SharedEventLoops.OF_PROCESS::acquire);
     }
 
-    /** Ignores the JVM's HTTP proxy, which is not for the way between instances. Call it before {@link #wire}. */
-    public void connectDirectly() {
+    /** Ignores the JVM's HTTP proxy, which is not for the way between instances, and keeps to one event loop. Call it before {@link #wire}. */
+    public void useInsideNode() {
+        loops = loops.next();
         proxies = address -> null;
     }
 
@@ -118,6 +120,7 @@ public final class NettyChannels implements AutoCloseable {
         ChannelFactory<SocketChannel> sockets = () -> plain.prepare(new NioSocketChannel());
         return NettyChannelBuilder.forTarget(Endpoints.target(endpoint), credentials)
                 .proxyDetector(proxies)
+                .offloadExecutor(SharedThreads.resolvers())
                 .defaultServiceConfig(opened.add(endpoint) ? null : SHUFFLED)
                 .eventLoopGroup(loops)
                 .channelFactory(sockets)

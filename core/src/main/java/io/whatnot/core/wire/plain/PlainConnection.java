@@ -62,6 +62,8 @@ public final class PlainConnection extends ByteToMessageDecoder {
     private int toSkip;
 
     private long signedNanos;
+    /** Whether gRPC has got bytes of the current read. */
+    private boolean hasPassed;
 
     PlainConnection(Map<Integer, Receiver> streams, boolean isServer, LongSupplier nanoTime) {
         this.streams = streams;
@@ -104,7 +106,23 @@ public final class PlainConnection extends ByteToMessageDecoder {
         int passed = Math.min(toPass, bytes.readableBytes());
         if (passed > 0) {
             toPass -= passed;
-            ours.fireChannelRead(bytes.readRetainedSlice(passed));
+            pass(ours, bytes.readRetainedSlice(passed));
+        }
+    }
+
+    private void pass(ChannelHandlerContext ours, ByteBuf bytes) {
+        hasPassed = true;
+        ours.fireChannelRead(bytes);
+    }
+
+    /** gRPC answers this event with a flush through TLS, even if it has got nothing. */
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ours) throws Exception {
+        if (hasPassed || !ours.channel().config().isAutoRead()) {
+            hasPassed = false;
+            super.channelReadComplete(ours);
+        } else {
+            discardSomeReadBytes();
         }
     }
 
@@ -117,7 +135,7 @@ public final class PlainConnection extends ByteToMessageDecoder {
         if (now - signedNanos >= SIGN_OF_LIFE_NANOS) {
             signedNanos = now;
             ByteBuf ping = frame(PING, 0, Long.BYTES).writeLong(PING_CONTENT);
-            ours.fireChannelRead(ping.setByte(TYPE_AT + 1, isServer ? ACK : 0));
+            pass(ours, ping.setByte(TYPE_AT + 1, isServer ? ACK : 0));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.whatnot.node.raft.jraft;
 
 import com.alipay.sofa.jraft.Node;
+import io.whatnot.core.wire.Relocation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Properties;
@@ -15,6 +16,9 @@ final class JRaftVersion {
 
     /** Also true if a repackaged JRaft does not say its version. Then only the names of its fields are checked. */
     static boolean isKnown() {
+        if (Relocation.isActive()) {
+            return true; // a description would be that of the application's own JRaft
+        }
         try (InputStream description = Node.class.getResourceAsStream(DESCRIPTION)) {
             Properties properties = new Properties();
             if (description != null) {
