@@ -208,4 +208,8 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
             }
         }
     }
+
+    List<NamedCache> caches() {
+        return List.copyOf(caches.values());
+    }
 }

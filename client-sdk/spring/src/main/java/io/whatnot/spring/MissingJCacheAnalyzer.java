@@ -30,7 +30,7 @@ final class MissingJCacheAnalyzer extends AbstractFailureAnalyzer<NoSuchBeanDefi
         return new FailureAnalysis(
                 needy(failure)
                         + " needs a javax.cache.CacheManager, but with whatnot.cache.enabled=true Spring Boot makes none.",
-                "If it is for Hibernate's second-level cache, remove that bean. Hibernate needs only the dependency io.whatnot:whatnot-hibernate, and spring.jpa.properties.hibernate.cache.region.factory_class=whatnot. A JCache manager of your own would not be coherent.",
+                "If it is for Hibernate's second-level cache, remove that bean. Hibernate needs only whatnot-all or whatnot-hibernate, and spring.jpa.properties.hibernate.cache.region.factory_class=whatnot. A JCache manager of your own would not be coherent.",
                 cause);
     }
 

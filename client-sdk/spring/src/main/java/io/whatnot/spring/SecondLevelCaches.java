@@ -2,9 +2,11 @@ package io.whatnot.spring;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.whatnot.cache.internal.CacheCounts;
 import io.whatnot.client.Namespace;
 import io.whatnot.hibernate.internal.CacheOptions;
 import io.whatnot.hibernate.internal.CoherentRegionFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,7 +117,7 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
                 && !cache.getRegionFactory().getClass().getName().equals(MODULE)) {
             LoggerFactory.getLogger("io.whatnot.hibernate")
                     .warn(
-                            "Spring's caches are coherent, but Hibernate's second-level cache of \"{}\" uses {}, and can serve entities that another instance has changed. Add io.whatnot:whatnot-hibernate, and set spring.jpa.properties.{}=whatnot.",
+                            "Spring's caches are coherent, but Hibernate's second-level cache of \"{}\" uses {}, and can serve entities that another instance has changed. Set spring.jpa.properties.{}=whatnot. Without whatnot-all, also add io.whatnot:whatnot-hibernate.",
                             unit,
                             cache.getRegionFactory().getClass().getName(),
                             CacheSettings.CACHE_REGION_FACTORY);
@@ -129,6 +131,27 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
                 : Optional.empty();
     }
 
+    /** A region of the persistence unit with this bean name. */
+    record Region(String unit, String name, CacheCounts.Source entries) {}
+
+    List<Region> regions() {
+        List<Region> all = new ArrayList<>();
+        coherent.forEach(
+                (name, unit) -> all.addAll(Regions.of(name, cacheOf(unit).orElseThrow())));
+        return all;
+    }
+
+    /** A class of its own, because Spring reflects on the methods of a bean, and the module may be absent. */
+    private static final class Regions {
+        static List<Region> of(String unit, CacheImplementor cache) {
+            List<Region> all = new ArrayList<>();
+            ((CoherentRegionFactory) cache.getRegionFactory())
+                    .domainRegions()
+                    .forEach(region -> all.add(new Region(unit, region.getName(), region)));
+            return all;
+        }
+    }
+
     /** The regions' meters. */
     static final class Metrics implements MeterBinder {
         private final SecondLevelCaches units;
@@ -139,10 +162,9 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
 
         @Override
         public void bindTo(MeterRegistry registry) {
-            units.coherent.forEach((name, unit) -> ((CoherentRegionFactory)
-                            cacheOf(unit).orElseThrow().getRegionFactory())
-                    .domainRegions()
-                    .forEach(region -> new StandardCacheMeters(region, region.getName(), name).bindTo(registry)));
+            units.regions()
+                    .forEach(region ->
+                            new StandardCacheMeters(region.entries(), region.name(), region.unit()).bindTo(registry));
         }
     }
 }

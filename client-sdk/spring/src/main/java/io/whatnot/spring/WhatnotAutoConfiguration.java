@@ -7,6 +7,7 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Peers;
 import io.whatnot.client.Tls;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -26,9 +27,11 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.util.ClassUtils;
 
 /** Makes the beans that the application has not made itself. */
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
@@ -181,6 +184,25 @@ public class WhatnotAutoConfiguration {
         @Bean
         WhatnotMetrics whatnotMetrics(ObjectProvider<NamespaceManager> managers) {
             return new WhatnotMetrics(managers);
+        }
+    }
+
+    /** The actuator decides whether it exposes the endpoint. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.boot.actuate.endpoint.annotation.Endpoint")
+    static class ForEndpoint {
+        @Bean
+        @Conditional(WhatnotEndpoint.IdIsFree.class)
+        WhatnotEndpoint whatnotActuatorEndpoint(
+                ObjectProvider<NamespaceManager> managers,
+                ConfigurableListableBeanFactory beans,
+                Environment environment) {
+            boolean hasCaches = ClassUtils.isPresent(WhatnotCacheAutoConfiguration.MODULE, beans.getBeanClassLoader());
+            return new WhatnotEndpoint(
+                    managers.getIfUnique(
+                            () -> managers.orderedStream().findFirst().orElseThrow()),
+                    environment.getProperty("whatnot.namespace", "").strip(),
+                    () -> hasCaches ? CacheSummaries.of(beans) : List.of());
         }
     }
 

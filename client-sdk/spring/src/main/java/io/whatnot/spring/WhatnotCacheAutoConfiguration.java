@@ -34,7 +34,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
         })
 @Conditional(WhatnotCacheAutoConfiguration.IsEnabled.class)
 public class WhatnotCacheAutoConfiguration {
-    private static final String MODULE = "io.whatnot.cache.CoherentCache";
+    static final String MODULE = "io.whatnot.cache.CoherentCache";
 
     /** For Spring. */
     public WhatnotCacheAutoConfiguration() {}
