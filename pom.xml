@@ -31,6 +31,7 @@
     <module>raft-node/embedded</module>
     <module>client-sdk/hessian</module>
     <module>client-sdk/spring</module>
+    <module>raft-node/all</module>
     <module>client-sdk/cli</module>
     <module>client-sdk/samples</module>
     <module>client-sdk/api-check</module>
@@ -66,9 +67,9 @@
     <!-- The WebJars of 10.26.5 to 10.28.1 have CVE-2026-22028. .lint/package.json has the same version, for its types. -->
     <preact.version>10.26.4</preact.version>
     <htm.version>3.1.1</htm.version>
-    <!-- Spring Boot sets its own version, so use only what Caffeine 3.1 has. -->
     <!-- The oldest that is supported. scripts/checks/hibernate also runs the tests with 7. -->
     <hibernate.version>6.6.53.Final</hibernate.version>
+    <!-- Spring Boot sets its own version, so use only what Caffeine 3.1 has. -->
     <caffeine.version>3.2.2</caffeine.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>3.30.17</jline.version>
@@ -190,6 +191,26 @@
             <execution><goals><goal>jar-no-fork</goal></goals></execution>
           </executions>
         </plugin>
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+          <executions>
+            <execution>
+              <id>libraries</id>
+              <phase>prepare-package</phase>
+              <goals><goal>makeBom</goal></goals>
+              <configuration>
+                <outputFormat>json</outputFormat>
+                <outputName>sbom</outputName>
+                <!-- Otherwise each build would make another file. -->
+                <includeBomSerialNumber>false</includeBomSerialNumber>
+                <includeTestScope>false</includeTestScope>
+                <skipAttach>true</skipAttach>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><artifactId>maven-site-plugin</artifactId><version>3.21.0</version></plugin>
@@ -226,6 +247,8 @@
             <failOnWarning>${warnings.fail}</failOnWarning>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-classfile</arg>
+              <!-- By default, the first run of each concatenation generates classes, which slows down a start. -->
+              <arg>-XDstringConcat=inline</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
             </compilerArgs>

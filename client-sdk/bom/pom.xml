@@ -31,6 +31,7 @@
       <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-testing</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-raft-node</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-all</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-embedded</artifactId><version>${project.version}</version></dependency>
 
       <!-- Of several managed versions the first wins, so the BOMs come first. -->

@@ -32,26 +32,7 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.cyclonedx</groupId>
-        <artifactId>cyclonedx-maven-plugin</artifactId>
-        <version>2.9.3</version>
-        <executions>
-          <execution>
-            <id>libraries</id>
-            <phase>prepare-package</phase>
-            <goals><goal>makeBom</goal></goals>
-            <configuration>
-              <outputFormat>json</outputFormat>
-              <outputName>sbom</outputName>
-              <!-- Otherwise each build would make another file. -->
-              <includeBomSerialNumber>false</includeBomSerialNumber>
-              <includeTestScope>false</includeTestScope>
-              <skipAttach>true</skipAttach>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
+      <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId></plugin>
       <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
         <version>3.8.0</version>

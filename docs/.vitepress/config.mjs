@@ -19,7 +19,7 @@ export default {
         page('Running servers', '/operations'), page('Command line', '/cli'), page('Monitoring', '/monitoring'), page('Security', '/security'), page("etcd's clients", '/etcd'),
         page('Nodes with folders', '/embedded'), page('Upgrades', '/compatibility'), page('Changelog', '/CHANGELOG'), page('Performance', '/performance') ] },
       { text: 'The exact rules', items: [
-        page('Guarantees', '/guarantees'), page('The rules', '/semantics'), page('Elastic clusters', '/elastic-rules'), page('Caching', '/cache-rules'), page('Hibernate', '/hibernate'), page('Limits', '/limits'),
+        page('Guarantees', '/guarantees'), page('The rules', '/semantics'), page('Elastic clusters', '/elastic-rules'), page('Caching', '/cache-rules'), page('Hibernate', '/hibernate'), page('Artifacts', '/artifacts'), page('Limits', '/limits'),
         page('Errors', '/errors'), page('Protocol', '/protocol'), page('Glossary', '/glossary') ] },
       { text: 'Change Whatnot', items: [
         page('Contributing', '/contributing'), page('Architecture', '/architecture'), page('Decisions', '/decisions'), page('Lost state', '/amnesia'), page('Tests', '/testing') ] },

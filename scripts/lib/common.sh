@@ -75,7 +75,7 @@ build_programs() {
   ! is_there || return 0 # another process has built them while we waited
   # Delete old versions. Don't overwrite jars: running nodes still have them open.
   rm -rf "$root"/raft-node/target/{lib,*.jar} "$root"/client-sdk/{cli,samples}/target/{lib,*.jar}
-  build built package -pl '!conf/package,!client-sdk/api-check,!raft-node/system-tests' # they take long, and contain no program
+  build built package -pl '!conf/package,!client-sdk/api-check,!raft-node/all,!raft-node/system-tests' # they take long, and contain no program
 }
 
 # test_nodes MAVEN_OPTION...: runs the selected system tests, whatever their tags. Fails if the options select none.

@@ -19,17 +19,7 @@
   <dependencies>
     <dependency>
       <groupId>io.whatnot</groupId>
-      <artifactId>whatnot-spring-boot-starter</artifactId>
-      <version>${whatnot.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.whatnot</groupId>
-      <artifactId>whatnot-embedded</artifactId>
-      <version>${whatnot.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.whatnot</groupId>
-      <artifactId>whatnot-cache</artifactId>
+      <artifactId>whatnot-all</artifactId>
       <version>${whatnot.version}</version>
     </dependency>
 

@@ -1,0 +1,112 @@
+package io.whatnot.all;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whatnot.all.host.Application;
+import io.whatnot.core.testing.FreePorts;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The {@link Application} runs beside the libraries of other people. The working folder is target. */
+final class HostLibrariesTest {
+    private static final String JAR = System.getProperty("jar");
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    Path folder;
+
+    @Test
+    void itWorksAndIsQuietBesideOldVersionsOfItsLibraries() throws Exception {
+        String output = run(
+                0,
+                "-Djava.util.logging.manager=org.jboss.logmanager.LogManager",
+                "-cp",
+                path("host/*", "jboss/*", JAR, "test-classes", jarOf("slf4j-api"), jarOf("h2")));
+
+        // The last instance rightly warns that the data ends with it.
+        assertThat(output.replaceFirst(".*This is the last instance", ""))
+                .contains("A new cluster begins")
+                .doesNotContain("WARN", "ERROR", "SEVERE", "jraft");
+    }
+
+    @Test
+    void itWorksOnTheModulePath() throws Exception {
+        String output = run(
+                0,
+                "--module-path",
+                path(JAR, jarOf("slf4j-api"), jarOf("slf4j-simple")),
+                "--add-modules=io.whatnot.all,org.slf4j",
+                "-cp",
+                path("test-classes", jarOf("h2")));
+
+        assertThat(output).contains("A new cluster begins").doesNotContain("jraft");
+    }
+
+    @Test
+    void itNamesTheSeparateArtifactsInEitherOrder() throws Exception {
+        for (String classPath : List.of(path(JAR, separate()), path(separate(), JAR))) {
+            assertThat(run(1, "-cp", classPath)).contains("remove or exclude all dependencies of the group io.whatnot");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "protobuf-java, needs protobuf-java 4.32.1 or newer",
+        "netty-common, mixes the versions 4.1.118.Final and 4.2",
+        "grpc-core, of gRPC"
+    })
+    void theSeparateArtifactsNameALibraryThatDoesNotFit(String library, String problem) throws Exception {
+        assertThat(run(1, "-cp", separate().replace(jarOf(library), "host/" + library + ".jar")))
+                .contains(problem, "io.whatnot:whatnot-all")
+                .doesNotContain("Caused by");
+    }
+
+    private static String separate() {
+        String own = Path.of("classes").toAbsolutePath().toString();
+        return path(entries().filter(entry -> !entry.equals(own)).toArray(String[]::new));
+    }
+
+    private static String jarOf(String artifact) {
+        return entries()
+                .filter(entry -> entry.contains(File.separator + artifact + File.separator))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static Stream<String> entries() {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator));
+    }
+
+    private static String path(String... entries) {
+        return String.join(File.pathSeparator, entries);
+    }
+
+    private String run(int exitCode, String... flags) throws Exception {
+        ProcessBuilder java = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-Djava.io.tmpdir=" + folder);
+        if (Runtime.version().feature() >= 23) {
+            java.command().add("--sun-misc-unsafe-memory-access=allow");
+        }
+        java.command().addAll(List.of(flags));
+        java.command().add(Application.class.getName());
+        java.command().addAll(FreePorts.pairs(2));
+        Path log = folder.resolve("log");
+        Process process =
+                java.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        process.waitFor(3, TimeUnit.MINUTES);
+        assertThat(process.destroyForcibly().waitFor())
+                .as("%s", Files.readString(log))
+                .isEqualTo(exitCode);
+        return Files.readString(log);
+    }
+}

@@ -1,0 +1,94 @@
+package io.whatnot.all;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import javax.xml.xpath.XPathFactory;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.xml.sax.InputSource;
+
+final class JarContentTest {
+    private static final String LEGAL = "META-INF/whatnot-all/";
+
+    /** By name, with a character for each byte. */
+    private static final Map<String, String> FILES = new TreeMap<>();
+
+    @BeforeAll
+    static void read() throws IOException {
+        try (ZipFile jar = new ZipFile(System.getProperty("jar"))) {
+            for (ZipEntry entry :
+                    jar.stream().filter(each -> !each.isDirectory()).toList()) {
+                FILES.put(
+                        entry.getName(),
+                        new String(jar.getInputStream(entry).readAllBytes(), StandardCharsets.ISO_8859_1));
+            }
+        }
+    }
+
+    /** So it can be merged into another jar. Those of Spring and Hibernate need that jar's usual transformers. */
+    @Test
+    void itSharesNoNameOfAFileWithOtherLibraries() {
+        assertThat(FILES.keySet().stream().filter(name -> !name.contains("whatnot")))
+                .containsExactlyInAnyOrder(
+                        "META-INF/MANIFEST.MF",
+                        "META-INF/services/org.hibernate.integrator.spi.Integrator",
+                        "META-INF/services/org.hibernate.service.spi.ServiceContributor",
+                        "META-INF/spring-configuration-metadata.json",
+                        "META-INF/spring.factories",
+                        "META-INF/spring/org.springframework.boot.autoconfigure.AutoConfiguration.imports");
+    }
+
+    @Test
+    void noClassWasLeftOutThatAnotherNames() {
+        Pattern name = Pattern.compile("shaded[./]whatnot[./]((?:[a-z0-9]+[./])+[A-Z][\\w$]*)");
+        assertThat(FILES.values().stream()
+                        .flatMap(content -> name.matcher(content).results())
+                        .map(found -> found.group(1).replace('.', '/') + ".class")
+                        .distinct()
+                        .filter(file -> !FILES.containsKey("shaded/whatnot/" + file))
+                        .filter(file -> ClassLoader.getSystemResource(file) != null))
+                .as("keep them by a filter in pom.xml")
+                .isEmpty();
+    }
+
+    @Test
+    void eachLibraryHasItsLicence() {
+        JsonArray libraries = JsonParser.parseString(FILES.getOrDefault(LEGAL + "sbom.json", ""))
+                .getAsJsonObject()
+                .getAsJsonArray("components");
+
+        assertThat(FILES.get(LEGAL + "LICENSE")).contains("Apache License");
+        assertThat(libraries.toString()).contains("jraft-core", "netty-handler", "caffeine");
+        assertThat(libraries.asList().stream()
+                        .map(JsonElement::getAsJsonObject)
+                        .filter(library ->
+                                !String.valueOf(library.get("licenses")).contains("Apache"))
+                        .map(library -> LEGAL + library.get("name").getAsString() + "-jar/"))
+                .as("add the licence to src/main/resources")
+                .allMatch(folder -> FILES.keySet().stream().anyMatch(file -> file.startsWith(folder)));
+    }
+
+    @Test
+    void itDependsOnlyOnSlf4j() throws Exception {
+        String inherited =
+                "/*/*[name() = 'dependencies']/*[not(* = 'test' or * = 'provided')]/*[name() = 'artifactId']";
+        assertThat(XPathFactory.newInstance()
+                        .newXPath()
+                        .evaluate(
+                                "concat(count(" + inherited + "), ' ', " + inherited + ")",
+                                new InputSource(Files.newInputStream(Path.of("reduced-pom.xml")))))
+                .isEqualTo("1 slf4j-api");
+    }
+}
