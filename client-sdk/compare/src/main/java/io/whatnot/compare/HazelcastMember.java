@@ -3,6 +3,7 @@ package io.whatnot.compare;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.JoinConfig;
 import com.hazelcast.core.Hazelcast;
+import com.hazelcast.cp.CPSubsystem;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,8 +15,12 @@ public final class HazelcastMember {
 
     /** The arguments are a file to create when the cluster works, this member's address, and the addresses of all, with commas. */
     public static void main(String[] args) throws Exception {
-        URI address = URI.create("//" + args[1]);
-        List<String> members = List.of(args[2].split(","));
+        start(args[1], List.of(args[2].split(","))).getAtomicLong("started").get();
+        Files.createFile(Path.of(args[0]));
+    }
+
+    static CPSubsystem start(String endpoint, List<String> members) {
+        URI address = URI.create("//" + endpoint);
         Config config = new Config();
         config.setProperty("hazelcast.logging.type", "slf4j");
         config.setProperty("hazelcast.phone.home.enabled", "false");
@@ -31,10 +36,6 @@ public final class HazelcastMember {
         // With the default of 100, the leader would refuse many requests of 256 workers, and they would repeat them
         // after a pause.
         config.getCPSubsystemConfig().getRaftAlgorithmConfig().setUncommittedEntryCountToRejectNewAppends(1_000);
-        Hazelcast.newHazelcastInstance(config)
-                .getCPSubsystem()
-                .getAtomicLong("started")
-                .get();
-        Files.createFile(Path.of(args[0]));
+        return Hazelcast.newHazelcastInstance(config).getCPSubsystem();
     }
 }
