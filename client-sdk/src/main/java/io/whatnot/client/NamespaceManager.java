@@ -123,7 +123,7 @@ public interface NamespaceManager extends AutoCloseable {
      * calling thread is interrupted while functions run, this method returns, and the client closes in the background.
      *
      * <p>An instance of an {@linkplain #elastic elastic} cluster then hands its part to the others. This can take up to 20 s.
-     * The last manager of an application also waits until Whatnot's threads have ended, for at most 2 s.
+     * The last manager of an application also waits until Whatnot's threads have ended, for at most 2 s, unless one of them calls this.
      */
     @Override
     void close();

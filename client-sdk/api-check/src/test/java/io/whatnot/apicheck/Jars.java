@@ -17,6 +17,9 @@ final class Jars {
     /** Their modules are not shipped. */
     private static final Pattern PROFILES = Pattern.compile("<profiles>.*</profiles>", Pattern.DOTALL);
 
+    /** It has the classes of the other jars, and its own tests. */
+    private static final String REPACKAGED = "raft-node/all";
+
     private Jars() {}
 
     /** Those of this checkout, for a test that runs in the folder of this module. */
@@ -31,7 +34,8 @@ final class Jars {
             Matcher modules = MODULE.matcher(PROFILES.matcher(pom).replaceAll(""));
             while (modules.find()) {
                 Path module = checkout.resolve(modules.group(1));
-                if (!Files.readString(module.resolve("pom.xml")).contains("<packaging>pom</packaging>")) {
+                if (!module.endsWith(REPACKAGED)
+                        && !Files.readString(module.resolve("pom.xml")).contains("<packaging>pom</packaging>")) {
                     jars.add(jarIn(module.resolve("target")));
                 }
             }

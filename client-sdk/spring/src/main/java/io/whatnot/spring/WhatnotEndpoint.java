@@ -50,8 +50,9 @@ final class WhatnotEndpoint {
     @ReadOperation
     public Map<String, Object> read() throws InterruptedException {
         Map<String, Object> all = new LinkedHashMap<>();
-        if (whatnot instanceof ClientManager client) {
-            all.put("session", Long.toString(client.sessionId())); // all instances of a service have one name
+        long session = whatnot instanceof ClientManager client ? client.sessionId() : 0;
+        if (session != 0) {
+            all.put("session", Long.toString(session)); // all instances of a service have one name
         }
         whatnot.copies().ifPresent(copies -> all.put("copies", copies));
         all.put(

@@ -91,6 +91,9 @@ final class MovingOverTest {
                         .get(1, () -> 10);
             }
 
+            assertThat(String.valueOf(
+                            context.getBean(WhatnotEndpoint.class).read().get("caches")))
+                    .contains("name=countries, manager=unit, size=1");
             assertThat(meters.get("cache.size")
                             .tags("name", "countries", "cache.manager", "unit")
                             .gauge()

@@ -66,6 +66,22 @@ public final class Leftovers {
         }
     }
 
+    /** The finalizer of Netty's allocator needs these classes, and the loader of an undeployed application refuses them with a stack trace. */
+    public static void loadClassesOfFinalizers() {
+        ClassLoader loader = Leftovers.class.getClassLoader();
+        if (ClassLoader.getSystemClassLoader().equals(loader)) {
+            return;
+        }
+        for (String name : List.of(
+                "io.netty.util.concurrent.ConcurrentSkipListIntObjMultimap", "io.netty.buffer.FreeChunkEvent")) {
+            try {
+                var unused = Class.forName(name, false, loader).getDeclaredClasses();
+            } catch (ClassNotFoundException | LinkageError absent) {
+                // Then the allocator does not use it either.
+            }
+        }
+    }
+
     private static @Nullable ThreadLocals findNetty() {
         try {
             return new ThreadLocals(

@@ -12,12 +12,16 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A use of the threads that clients and nodes share. The last one to close waits until all threads of Whatnot have ended, because an
  * application server looks for them right afterwards. They are found by their names, since libraries start some of them.
  */
 public final class SharedThreads {
+    private static final Logger LOG = LoggerFactory.getLogger(SharedThreads.class);
+
     /** A callback or a database's driver may block for ever. */
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -68,6 +72,10 @@ public final class SharedThreads {
             for (List<Thread> left = ending(); !left.isEmpty() && System.nanoTime() - endNanos < 0; left = ending()) {
                 left.get(0).join(50); // a new use ends the wait
             }
+            ending().stream()
+                    .findAny()
+                    .ifPresent(
+                            left -> LOG.info("The client is closed, but the thread {} is still busy.", left.getName()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

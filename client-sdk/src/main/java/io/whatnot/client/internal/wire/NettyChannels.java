@@ -143,6 +143,7 @@ public final class NettyChannels implements AutoCloseable {
     @Override
     public void close() {
         Leftovers.runWithoutThreadLocals(SharedEventLoops.OF_PROCESS::release);
+        Leftovers.loadClassesOfFinalizers();
         if (files != null) {
             files.close();
         }

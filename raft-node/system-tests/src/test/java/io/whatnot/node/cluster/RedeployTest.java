@@ -68,11 +68,13 @@ class RedeployTest {
         }
         assertThat(Files.readString(log))
                 .contains("class loader collected: true, threads left: []")
-                .doesNotContain("a closed node may leave");
+                .doesNotContain("a closed node may leave", "loaded too late");
     }
 
     /** The application server. Its thread runs the application, and outlives it. */
     public static final class Server {
+        private static volatile boolean isUndeployed;
+
         private Server() {}
 
         public static void main(String[] arguments) throws Exception {
@@ -83,6 +85,7 @@ class RedeployTest {
             do {
                 Thread.sleep(500);
                 System.gc();
+                Thread.sleep(100); // for the finalizers
                 left = threadsBesides(before);
             } while ((loader.get() != null || !left.isEmpty()) && System.nanoTime() - endNanos < 0);
             System.out.println("class loader collected: " + (loader.get() == null) + ", threads left: " + left);
@@ -101,11 +104,20 @@ class RedeployTest {
             for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
                 path.add(Path.of(entry).toUri().toURL());
             }
-            URLClassLoader loader = new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+            URLClassLoader loader = new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()) {
+                @Override
+                protected Class<?> findClass(String name) throws ClassNotFoundException {
+                    if (Thread.currentThread().getName().equals("Finalizer") && isUndeployed) {
+                        System.out.println("loaded too late: " + name);
+                    }
+                    return super.findClass(name);
+                }
+            };
             Thread.currentThread().setContextClassLoader(loader);
             Class<?> application = loader.loadClass(Application.class.getName());
             ((Callable<?>) application.getConstructor(List.class).newInstance(arguments)).call();
             Thread.currentThread().setContextClassLoader(ClassLoader.getSystemClassLoader());
+            isUndeployed = true;
             return new WeakReference<>(loader);
         }
     }
