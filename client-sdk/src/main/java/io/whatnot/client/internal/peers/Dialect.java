@@ -43,7 +43,12 @@ record Dialect(String product) {
         };
     }
 
-    /** The parameters of that statement. */
+    /** Whether a table of this incarnation tells which transaction wrote a row. PostgreSQL's views have no file, and don't. */
+    boolean hasXmin(String incarnation) {
+        return product.equals("PostgreSQL") && !incarnation.startsWith("0-");
+    }
+
+    /** The parameters of {@link #incarnation}. */
     Object[] partsOf(String table) {
         int dot = table.indexOf('.');
         return product.equals("PostgreSQL")

@@ -105,7 +105,7 @@ public final class JdbcDirectory implements Directory, AutoCloseable {
                 .forEach(row -> entries.put(Endpoints.checked(row.name()), entryOf(row)));
         entries.put(endpoint, new Entry(0, peerPort, isOutsider));
         PeerTable.Row recorded = rows.get(JdbcRecord.NAME);
-        return new Listing(entries, recorded == null ? 0 : recorded.version(), wasMissing, table.incarnation());
+        return new Listing(entries, recorded == null ? 0 : recorded.version(), wasMissing, table.incarnation(SECRET));
     }
 
     private static Entry entryOf(PeerTable.Row row) {

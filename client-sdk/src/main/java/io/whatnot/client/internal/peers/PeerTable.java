@@ -220,11 +220,20 @@ final class PeerTable {
                 + creation();
     }
 
-    /** Changes when the table is created again, and with each run of a server; empty if the database does not tell. Call it after another statement. */
-    String incarnation() throws IOException {
+    /**
+     * Changes when the table is created again, and with each run of a server; empty if the database does not tell. Call it after another statement.
+     *
+     * @param lastingRow is hardly ever written, so PostgreSQL shows by it that rows were loaded from a backup
+     */
+    String incarnation(String lastingRow) throws IOException {
         Dialect dialect = connection.dialect();
         Optional<String> sql = dialect.incarnation();
-        return sql.isEmpty() ? "" : String.join(" ", texts(any -> sql.get(), dialect.partsOf(table)));
+        String ofTable = sql.isEmpty() ? "" : String.join(" ", texts(any -> sql.get(), dialect.partsOf(table)));
+        if (!dialect.hasXmin(ofTable)) {
+            return ofTable;
+        }
+        String writer = "select concat(xmin, '/') from " + table + " where cluster_name = ? and name = ?";
+        return String.join("", texts(any -> writer, cluster, lastingRow)) + ofTable;
     }
 
     /** Those with a table of this name. */

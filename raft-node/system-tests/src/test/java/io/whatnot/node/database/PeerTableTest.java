@@ -376,8 +376,25 @@ final class PeerTableTest extends Directories {
 
         database.run("drop table TABLE");
         assertThat(open(database.pool()).enter(1, false).incarnation())
-                .matches("[0-9]+-[0-9.]{10,}")
+                .matches((database.kind == TestDatabase.Kind.POSTGRESQL ? "[0-9]+/" : "") + "[0-9]+-[0-9.]{10,}")
                 .endsWith(first.substring(first.indexOf('-')))
                 .isNotEqualTo(first);
+    }
+
+    /** Only PostgreSQL can tell. */
+    @Test
+    @Tag("database")
+    @EnabledIfSystemProperty(named = "database.url", matches = ".+")
+    void rowsThatAreLoadedIntoTheSameTableAreAnotherIncarnation() throws Exception {
+        JdbcDirectory directory = open(database.pool());
+        String first = directory.enter(1, false).incarnation();
+        database.run("create table TABLE_copy as select * from TABLE");
+        assertThat(directory.enter(2, false).incarnation()).isEqualTo(first);
+
+        database.run("delete from TABLE");
+        database.run("insert into TABLE select * from TABLE_copy");
+
+        assertThat(directory.enter(3, false).incarnation().equals(first))
+                .isEqualTo(database.kind != TestDatabase.Kind.POSTGRESQL);
     }
 }
