@@ -67,7 +67,7 @@ public final class CacheOptions {
         throw new CacheException(
                 NAMESPACE + " is "
                         + (value == null ? "not set" : "a " + value.getClass().getName())
-                        + ", but must be the object that NamespaceManager.namespace(name) returns. Pass it in the map of properties. In Spring Boot, add whatnot-spring-boot-starter and set whatnot.namespace instead; in a slice such as @DataJpaTest, add @ImportAutoConfiguration(WhatnotAutoConfiguration.class)");
+                        + ", but must be the object that NamespaceManager.namespace(name) returns. Pass it in the map of properties. In Spring Boot, set whatnot.namespace instead, which needs either whatnot-all or whatnot-spring-boot-starter; in a slice such as @DataJpaTest, add @ImportAutoConfiguration(WhatnotAutoConfiguration.class)");
     }
 
     private void set(String name, Object value) {

@@ -139,18 +139,6 @@ abstract class CachedRole implements CachedDomainDataAccess {
             super(region, config);
         }
 
-        /** A lock may raise the version, which queries can read too. */
-        @Override
-        public void remove(SharedSessionContractImplementor session, Object key) {
-            super.remove(session, key);
-            EntityPersister entity = entity(session);
-            if (entity.isVersioned() && session.isTransactionInProgress()) {
-                SessionContext.of(session)
-                        .writes(changes ->
-                                region.factory.dependents().of(entity).always().forEach(changes::addGroup));
-            }
-        }
-
         @Override
         public Object generateCacheKey(
                 Object id, EntityPersister persister, SessionFactoryImplementor factory, @Nullable String tenant) {
