@@ -1,6 +1,10 @@
 package io.whatnot.node;
 
+import com.google.common.base.CaseFormat;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.GeneratedMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -10,7 +14,6 @@ import io.whatnot.node.raft.v1.ElasticMessages;
 import java.util.List;
 import java.util.logging.Filter;
 import java.util.logging.Logger;
-import java.util.stream.Stream;
 
 /**
  * Uses each class of messages before a node starts in an application. That has two reasons.
@@ -23,9 +26,6 @@ import java.util.stream.Stream;
  */
 final class MessageClasses {
     private static final String JRAFT = "com.alipay.sofa.jraft.";
-    private static final List<Class<?>> FILES = Stream.concat(
-                    Stream.of(V1.class, ElasticMessages.class), JRaftMessages.FILES.stream())
-            .toList();
 
     private MessageClasses() {}
 
@@ -35,7 +35,15 @@ final class MessageClasses {
         protobuf.setFilter(warning -> !String.valueOf(warning.getMessage()).contains(JRAFT)
                 && (earlier == null || earlier.isLoggable(warning)));
         try {
-            for (Class<?> file : FILES) {
+            initialize(
+                    V1.class,
+                    V1.getDescriptor().getMessageTypes(),
+                    V1.getDescriptor().getEnumTypes());
+            initialize(
+                    ElasticMessages.class,
+                    ElasticMessages.getDescriptor().getMessageTypes(),
+                    ElasticMessages.getDescriptor().getEnumTypes());
+            for (Class<?> file : JRaftMessages.FILES) {
                 use(file);
             }
         } catch (ReflectiveOperationException | InvalidProtocolBufferException e) {
@@ -45,11 +53,32 @@ final class MessageClasses {
         }
     }
 
+    /** Finds the nested classes by their names, because reflection would load all builders too, which have no initializers. */
+    private static void initialize(Class<?> outer, List<Descriptor> messages, List<EnumDescriptor> enums)
+            throws ClassNotFoundException {
+        for (EnumDescriptor each : enums) {
+            initialize(outer, each.getName());
+        }
+        for (Descriptor message : messages) {
+            if (!message.getOptions().getMapEntry()) {
+                Class<?> type = initialize(outer, message.getName());
+                initialize(type, message.getNestedTypes(), message.getEnumTypes());
+                for (OneofDescriptor choice : message.getRealOneofs()) {
+                    initialize(type, CaseFormat.LOWER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, choice.getName()) + "Case");
+                }
+            }
+        }
+    }
+
+    private static Class<?> initialize(Class<?> outer, String nested) throws ClassNotFoundException {
+        return Class.forName(outer.getName() + "$" + nested, true, outer.getClassLoader());
+    }
+
     private static void use(Class<?> type) throws ReflectiveOperationException, InvalidProtocolBufferException {
-        if (Message.class.isAssignableFrom(type) && type.getName().startsWith(JRAFT)) {
+        if (Message.class.isAssignableFrom(type)) {
             Message empty = (Message) type.getMethod("getDefaultInstance").invoke(null);
             empty.getParserForType().parsePartialFrom(ByteString.EMPTY);
-        } else if (type.isEnum() || Message.class.isAssignableFrom(type)) {
+        } else if (type.isEnum()) {
             Class.forName(type.getName(), true, type.getClassLoader());
         }
         for (Class<?> nested : type.getDeclaredClasses()) {

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.entity.LocalStorageOutter.LocalSnapshotPbMeta;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.node.cluster.NodeProcess;
+import io.whatnot.node.raft.v1.ElasticMessages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +28,21 @@ final class MessageClassesTest {
                 NodeProcess.start(folder.resolve("log"), MessageClassesTest.class, List.of(), List.of())) {
             assertThat(process.awaitExit()).isZero();
             assertThat(process.output()).doesNotContain("Vulnerable");
+        }
+    }
+
+    @Test
+    void allMessagesAndEnumsAreInitialized(@TempDir Path folder) throws Exception {
+        try (NodeProcess process = NodeProcess.start(
+                folder.resolve("log"), MessageClassesTest.class, List.of("-Xlog:class+init"), List.of())) {
+            assertThat(process.awaitExit()).isZero();
+            String output = process.output();
+            assertThat(Stream.of(V1.class, ElasticMessages.class)
+                            .flatMap(file -> Stream.of(file.getNestMembers()))
+                            .filter(type -> type.isEnum() || Message.class.isAssignableFrom(type)))
+                    .isNotEmpty()
+                    .allMatch(type ->
+                            output.contains("Initializing '" + type.getName().replace('.', '/') + "'"));
         }
     }
 }
