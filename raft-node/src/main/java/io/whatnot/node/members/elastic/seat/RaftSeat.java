@@ -21,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +44,9 @@ final class RaftSeat implements Seat {
     private final AtomicInteger changesUnderWay = new AtomicInteger();
     /** Not null while the replica runs. */
     private @Nullable RaftRpcClient peers;
+
+    /** The status is read many times a second, and its names seldom change. */
+    private volatile Map.Entry<Voters, Membership> lastParsed = Map.entry(Voters.NONE, Membership.NONE);
 
     private boolean trustsThreads = true;
     private boolean isWhole = true;
@@ -161,13 +165,22 @@ final class RaftSeat implements Seat {
                 leader == null ? null : MemberNames.parse(leader),
                 serves,
                 isSettled,
-                MemberNames.membership(configuration),
+                membership(configuration),
                 end.getTerm(),
                 end.getIndex(),
                 applied,
                 state.level(),
                 state.bytes(),
                 state.sessions().count() > 0 || state.isRecovering());
+    }
+
+    private Membership membership(Voters configuration) {
+        Map.Entry<Voters, Membership> parsed = lastParsed;
+        if (!parsed.getKey().equals(configuration)) {
+            parsed = Map.entry(configuration, MemberNames.membership(configuration));
+            lastParsed = parsed;
+        }
+        return parsed.getValue();
     }
 
     /** Unlike the engine's index, this counts configurations too. */
