@@ -64,6 +64,13 @@ final class JarContentTest {
     }
 
     @Test
+    void librariesKeepTheirLineNumbersButNotTheirVariables() {
+        assertThat(FILES.get("shaded/whatnot/com/alipay/sofa/jraft/core/NodeImpl.class"))
+                .contains("SourceFile", "LineNumberTable")
+                .doesNotContain("LocalVariableTable");
+    }
+
+    @Test
     void eachLibraryHasItsLicence() {
         JsonArray libraries = JsonParser.parseString(FILES.getOrDefault(LEGAL + "sbom.json", ""))
                 .getAsJsonObject()
