@@ -2,6 +2,7 @@ package io.whatnot.core.time;
 
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
@@ -22,6 +23,7 @@ public final class SystemScheduler implements Scheduler, AutoCloseable {
             thread.setDaemon(true);
             return thread;
         });
+        executor.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // only after close()
         executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         executor.prestartCoreThread(); // creating a thread may fail later
@@ -35,9 +37,6 @@ public final class SystemScheduler implements Scheduler, AutoCloseable {
 
     @Override
     public Timer schedule(long delayMillis, Runnable task) {
-        if (executor.isShutdown()) {
-            return () -> {};
-        }
         ScheduledFuture<?> future = executor.schedule(() -> run(task), delayMillis, TimeUnit.MILLISECONDS);
         return () -> future.cancel(false);
     }
@@ -45,9 +44,6 @@ public final class SystemScheduler implements Scheduler, AutoCloseable {
     /** Needs no memory to go on, unlike a task that schedules itself. So it outlives a full heap. */
     @Override
     public Timer repeat(long pauseMillis, Runnable task) {
-        if (executor.isShutdown()) {
-            return () -> {};
-        }
         ScheduledFuture<?> future =
                 executor.scheduleWithFixedDelay(() -> run(task), pauseMillis, pauseMillis, TimeUnit.MILLISECONDS);
         return () -> future.cancel(false);

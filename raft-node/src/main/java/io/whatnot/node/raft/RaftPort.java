@@ -1,10 +1,10 @@
 package io.whatnot.node.raft;
 
 import com.google.common.base.Throwables;
-import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.node.net.GrowingPool;
 import io.whatnot.node.net.LogLoop;
+import io.whatnot.node.net.LoopScheduler;
 import io.whatnot.node.net.NodeTransport;
 import io.whatnot.node.raft.transport.FirstReleaseGuard;
 import io.whatnot.node.raft.transport.RaftNodeOptions;
@@ -29,7 +29,7 @@ public final class RaftPort implements AutoCloseable {
     private final String listen;
     private final NodeTransport transport;
     private final ExecutorService threads = new GrowingPool("whatnot-raft-rpc", RPC_THREADS_MIN, RPC_THREADS_MAX);
-    private final SystemScheduler scheduler = new SystemScheduler("whatnot-raft-peers");
+    private final LoopScheduler timers;
     private final RaftRpcServer server;
     private @Nullable FirstReleaseGuard guard;
     private LongSupplier clusterId = () -> 0;
@@ -45,6 +45,7 @@ public final class RaftPort implements AutoCloseable {
         this.listen = listen;
         this.transport = transport;
         this.server = new RaftRpcServer(cluster, Endpoints.address(listen), transport.forNodes(), threads, logOnDisk);
+        this.timers = server.loop().use();
     }
 
     /** Keeps away the nodes of other clusters and of the first release. Call before any other method. */
@@ -88,9 +89,9 @@ public final class RaftPort implements AutoCloseable {
         return threads;
     }
 
-    /** Runs Whatnot's own requests to other nodes, and metadata writes in the background. */
-    public SystemScheduler scheduler() {
-        return scheduler;
+    /** Runs a task that may block, also if its replica stops meanwhile. */
+    void runAfter(long millis, Runnable task) {
+        timers.schedule(millis, () -> threads.execute(task));
     }
 
     /**
@@ -114,7 +115,7 @@ public final class RaftPort implements AutoCloseable {
 
     @Override
     public void close() {
-        scheduler.close();
+        timers.close();
         server.shutdown();
         threads.shutdownNow();
     }

@@ -10,6 +10,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.state.State;
 import io.whatnot.core.time.Scheduler;
+import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.node.net.LoopScheduler;
 import io.whatnot.node.raft.base.FatalError;
 import io.whatnot.node.raft.base.Threads;
@@ -61,6 +62,9 @@ public final class Replica implements AutoCloseable {
             Executors.newSingleThreadExecutor(Threads.named("whatnot-snapshot-"));
     /** Null with the log on disk, whose appends and reads wait. */
     private final @Nullable JRaftQueues queues;
+
+    /** For elections and slow answers. They wait for JRaft's lock, which a full heap can leave held, so no later replica has this thread. */
+    private final SystemScheduler scheduler = new SystemScheduler("whatnot-raft");
 
     private final LoopScheduler onLoop;
     private final CommitNotices notices;
@@ -123,7 +127,7 @@ public final class Replica implements AutoCloseable {
         EarlyElection early = new EarlyElection(
                 rules.self(),
                 new JRaftFollower(rules.self(), () -> stopping ? null : node, rules, server, peers),
-                port.scheduler(),
+                scheduler,
                 options.electionTimeoutMillis());
         server.onLeaderStreamClosed(early::streamClosed);
         server.handleOnEventLoop(this::isQuick);
@@ -193,6 +197,7 @@ public final class Replica implements AutoCloseable {
         nodeOptions.setFsm(fsm);
         nodeOptions.setNotices(notices);
         nodeOptions.setLoop(port.loop());
+        nodeOptions.setScheduler(scheduler);
         // A leader serves nobody until it has applied all entries, so let another node win. If none can, little time is
         // lost: without a leader nothing more is committed, so this node finishes and then asks for votes.
         nodeOptions.setReadyToLead(() -> !fsm.isApplying());
@@ -244,6 +249,7 @@ public final class Replica implements AutoCloseable {
             node = null;
         }
         processors.forEach(port.server()::unregisterProcessor);
+        scheduler.schedule(0, scheduler::close); // an interrupt would fail a write of the metadata
         snapshotThread.shutdownNow();
         onLoop.close();
         if (queues != null) {
@@ -306,7 +312,7 @@ public final class Replica implements AutoCloseable {
                 } else if (!leads || rules.trustsReadIndex(running)) {
                     callback.caughtUp();
                 } else if (triesLeft > 1) {
-                    port.scheduler().schedule(READ_PAUSE_MILLIS, () -> readIndex(callback, triesLeft - 1));
+                    port.runAfter(READ_PAUSE_MILLIS, () -> readIndex(callback, triesLeft - 1));
                 } else {
                     callback.failed("a change of the voters is not committed yet");
                 }

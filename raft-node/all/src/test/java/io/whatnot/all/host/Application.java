@@ -30,6 +30,10 @@ public final class Application {
                     Thread.sleep(50);
                 }
                 share(first.namespace("shop"), second.namespace("shop"));
+                require(
+                        Thread.getAllStackTraces().keySet().stream()
+                                .noneMatch(thread -> thread.getName().matches("ReadOnlyService.*|JRaft-\\w+Timer.*")),
+                        "JRaft has threads of its own for its timers");
             }
         }
         // As Tomcat looks for them.

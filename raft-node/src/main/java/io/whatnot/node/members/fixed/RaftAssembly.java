@@ -57,13 +57,13 @@ final class RaftAssembly {
             Elections elections,
             Supplier<Replica> replica,
             RaftPort port,
+            Scheduler scheduler,
             RaftRpcClient peerRpc,
             FatalError fatal) {
         this.folder = folder;
         this.metadata = folder.metadata();
         this.lostState = lostState;
         this.elections = elections;
-        Scheduler scheduler = port.scheduler();
         OwnLog own = new OwnLog(replica, metadata, this::isBeingChanged);
         RaftMembership membership = new RaftMembership(options.endpoint(), metadata, lostState, own);
         this.members = new Members(options.self(), options.members(), metadata, peerRpc, scheduler, fatal, membership);

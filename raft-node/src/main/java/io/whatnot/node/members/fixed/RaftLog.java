@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.google.protobuf.ByteString;
-import io.whatnot.core.time.Scheduler;
+import io.whatnot.core.time.SystemScheduler;
 import io.whatnot.node.members.fixed.folder.DataFolder;
 import io.whatnot.node.members.fixed.folder.LostState;
 import io.whatnot.node.members.fixed.folder.MetadataStorage;
@@ -46,6 +46,9 @@ public final class RaftLog implements NodeLog {
     private final DataFolder folder;
     private final MetadataStorage metadata;
     private final RaftPort port;
+
+    /** Runs Whatnot's own requests to other nodes, and metadata writes in the background. */
+    private final SystemScheduler scheduler;
     /** Client for Whatnot's own peer messages. It uses separate streams from JRaft. */
     private final RaftRpcClient peerRpc;
 
@@ -68,7 +71,7 @@ public final class RaftLog implements NodeLog {
         this.folder = DataFolder.open(options, fatal);
         this.metadata = folder.metadata();
         this.port = new RaftPort(options.cluster(), options.listen(), options.transport(), folder.isOnDisk());
-        Scheduler scheduler = port.scheduler();
+        this.scheduler = new SystemScheduler("whatnot-raft-peers");
         port.restrict(
                 this::clusterId,
                 new FirstReleaseGuard(this::votersOrConfiguredNodes, this::hasKnownLeader, scheduler::nanoTime, fatal));
@@ -80,7 +83,8 @@ public final class RaftLog implements NodeLog {
                 scheduler,
                 options.electionTimeoutMillis());
         this.elections = new Elections(options.endpoint(), metadata, lostState);
-        this.parts = new RaftAssembly(options, folder, lostState, elections, this::replica, port, peerRpc, fatal);
+        this.parts =
+                new RaftAssembly(options, folder, lostState, elections, this::replica, port, scheduler, peerRpc, fatal);
         this.rules = new FolderRules(
                 options.self(), metadata, lostState, elections, parts.members(), scheduler, this::afterApplying);
         this.replica = new Replica(options.replica(), folder, rules, port, peerRpc, fatal);
@@ -146,7 +150,7 @@ public final class RaftLog implements NodeLog {
             folder.becomesWhole(
                     replica.appliedIndex(),
                     () -> Math.max(folder.storage().getLastLogIndex(), replica.snapshotIndex()),
-                    port.scheduler());
+                    scheduler);
         }
     }
 
@@ -216,7 +220,7 @@ public final class RaftLog implements NodeLog {
     }
 
     private void changeMetadata(UnaryOperator<RaftMetadata> change, Runnable then) {
-        port.scheduler().schedule(0, () -> {
+        scheduler.schedule(0, () -> {
             if (metadata.change(change)) {
                 then.run();
             }
@@ -237,7 +241,7 @@ public final class RaftLog implements NodeLog {
     public boolean reachTerm(long term) {
         Node running = replica.node();
         if (running != null) {
-            port.scheduler().schedule(0, () -> TermJump.to(term, running));
+            scheduler.schedule(0, () -> TermJump.to(term, running));
         }
         return false;
     }
@@ -325,7 +329,7 @@ public final class RaftLog implements NodeLog {
             handOver(); // while the other components still run
         }
         parts.close();
-        port.scheduler().close();
+        scheduler.close();
         peerRpc.shutdown();
         replica.close();
         port.close();

@@ -100,7 +100,8 @@ public final class JRaftGlobals {
             makeAll(List.of(() -> handle(handler)));
         }
         ThreadFactory threads = Threads.named("whatnot-raft-appends-");
-        // With the log in memory they handle only failures. More than one would leave a thread for each former peer.
+        // With the log in memory they handle only appends that could not be sent. More than one would leave a thread
+        // for each former peer.
         ExecutorService[] own = new ExecutorService[options.logOnDisk() ? Utils.APPEND_ENTRIES_THREADS_SEND : 1];
         // JRaft picks one for each peer, and limits its appends in flight. A stopped node needs no answers.
         Arrays.setAll(

@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import io.whatnot.node.raft.transport.RaftNodeOptions;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,9 +39,9 @@ public final class JRaftNodes {
             if (queues != null) {
                 queues.attach(made, group);
             }
-            started = made.init(options);
+            started = IdleRaftTimerFactory.init(made, options);
             if (started && queues != null) {
-                queues.moveReads();
+                queues.moveReads(Objects.requireNonNull(options.scheduler()));
             }
         } catch (IllegalStateException e) {
             LOG.error("JRaft can't start", e);

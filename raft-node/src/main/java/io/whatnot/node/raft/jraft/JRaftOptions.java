@@ -32,7 +32,7 @@ public final class JRaftOptions {
         nodeOptions.setDisableCli(true);
         // These threads time the heartbeats. One may wait for a replicator that reads the disk.
         nodeOptions.setTimerPoolSize(store.isOnDisk() ? 2 : 1);
-        // JRaft uses a third of this number, for the answers that are not about appends.
+        // JRaft uses a third of this number, for requests that could not be sent.
         nodeOptions.setRpcProcessorThreadPoolSize(3);
         nodeOptions.setRpcDefaultTimeout(2_000);
         nodeOptions.setLogUri(store.volatileFolder().toString());

@@ -10,6 +10,7 @@ import com.lmax.disruptor.EventHandler;
 import com.lmax.disruptor.ExceptionHandler;
 import com.lmax.disruptor.RingBuffer;
 import com.lmax.disruptor.dsl.Disruptor;
+import io.whatnot.core.time.Scheduler;
 import io.whatnot.node.net.GrowingPool;
 import io.whatnot.node.net.LogLoop;
 import java.lang.reflect.Field;
@@ -86,12 +87,19 @@ public final class JRaftQueues implements AutoCloseable {
         });
     }
 
-    /** Call after the node is initialized, and before its first read. */
-    void moveReads() {
+    /** Call after the node is initialized, and before its first read. The scheduler takes over the scan for reads that still wait. */
+    void moveReads(Scheduler scheduler) {
         Node made = Objects.requireNonNull(node);
         unlessFailed(() -> {
             Object reads = field(made.getClass(), "readOnlyService").get(made);
             new Queue(reads, "readIndexDisruptor", "readIndexQueue").move(event -> true, false);
+            FSMCaller caller = (FSMCaller) field(made.getClass(), "fsmCaller").get(made);
+            ExecutorService scanner = (ExecutorService)
+                    field(reads.getClass(), "scheduledExecutorService").get(reads);
+            scheduler.repeat(
+                    made.getRaftOptions().getMaxElectionDelayMs(),
+                    () -> ((FSMCaller.LastAppliedLogIndexListener) reads).onApplied(caller.getLastAppliedIndex()));
+            scanner.shutdown();
         });
     }
 

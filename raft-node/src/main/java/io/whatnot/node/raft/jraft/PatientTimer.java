@@ -19,11 +19,9 @@ final class PatientTimer implements Timer {
     private static final int PAUSE_PART = 16;
 
     private final Scheduler scheduler;
-    private final Runnable close;
 
-    PatientTimer(Scheduler scheduler, Runnable close) {
+    PatientTimer(Scheduler scheduler) {
         this.scheduler = scheduler;
-        this.close = close;
     }
 
     @Override
@@ -35,7 +33,6 @@ final class PatientTimer implements Timer {
 
     @Override
     public Set<Timeout> stop() {
-        close.run();
         return Set.of();
     }
 

@@ -3,6 +3,7 @@ package io.whatnot.node.raft.transport;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
+import io.whatnot.core.time.Scheduler;
 import io.whatnot.node.net.LogLoop;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -18,6 +19,7 @@ public final class RaftNodeOptions extends NodeOptions {
     private @Nullable CommitNotices notices;
     private @Nullable FirstReleaseGuard guard;
     private @Nullable LogLoop loop;
+    private @Nullable Scheduler scheduler;
     private LongSupplier clusterId = () -> 0;
     private UnaryOperator<String> redirection = UnaryOperator.identity();
     private BooleanSupplier readyToLead = () -> true;
@@ -68,6 +70,15 @@ public final class RaftNodeOptions extends NodeOptions {
     @Nullable
     LogLoop loop() {
         return loop;
+    }
+
+    /** Runs the timers of elections and the slow answers, instead of JRaft's own threads. They may wait for JRaft's lock. */
+    public void setScheduler(Scheduler scheduler) {
+        this.scheduler = scheduler;
+    }
+
+    public @Nullable Scheduler scheduler() {
+        return scheduler;
     }
 
     /** While this is false, the node starts no election: it sends no pre-vote requests. */

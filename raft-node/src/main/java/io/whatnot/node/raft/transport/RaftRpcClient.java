@@ -134,7 +134,7 @@ public final class RaftRpcClient implements RpcClient {
             throw new RemotingException("this node asks for votes when it has applied its log");
         }
         String lane = lane(message);
-        RaftStream.ResponseHandler answer = answering(callback, mine.logOnDisk());
+        RaftStream.ResponseHandler answer = answering(message, callback, mine);
         if (message instanceof RequestVoteRequest vote && !vote.getPreVote()) {
             answer = votes(mine).standing(to, vote.getTerm(), answer);
         }
@@ -242,24 +242,35 @@ public final class RaftRpcClient implements RpcClient {
     /**
      * Passes responses to JRaft. A successful append is handled on the event loop, to avoid waking another thread:
      * JRaft only records the follower's position and sends the next entries. Other responses may be slow to handle, and
-     * so may reading entries from disk; these cases use JRaft's executor.
+     * go to the node's scheduler. With the log on disk, appends keep JRaft's executors, so that followers don't wait for each other.
      */
-    private static RaftStream.ResponseHandler answering(InvokeCallback callback, boolean logOnDisk) {
+    private static RaftStream.ResponseHandler answering(
+            Message request, InvokeCallback callback, RaftNodeOptions options) {
         Executor executor = callback.executor();
+        boolean readsDisk = options.logOnDisk() && request instanceof AppendEntriesRequest;
+        Scheduler scheduler = readsDisk ? null : options.scheduler();
         return (result, failure) -> {
-            boolean isShort = !logOnDisk && result instanceof AppendEntriesResponse appended && appended.getSuccess();
+            boolean isShort = !readsDisk && result instanceof AppendEntriesResponse appended && appended.getSuccess();
             if (executor == null || isShort) {
                 callback.complete(result, failure);
-            } else {
-                try {
+                return;
+            }
+            try {
+                if (scheduler == null) {
                     executor.execute(() -> callback.complete(result, failure));
-                } catch (RejectedExecutionException e) {
-                    // After JRaft has stopped its threads, it waits for no answer.
-                    if (!(executor instanceof ExecutorService threads && threads.isShutdown())) {
-                        throw e;
-                    }
+                } else if (!isShutDown(executor)) {
+                    scheduler.schedule(0, () -> callback.complete(result, failure));
+                }
+            } catch (RejectedExecutionException e) {
+                if (!isShutDown(executor)) {
+                    throw e;
                 }
             }
         };
+    }
+
+    /** After JRaft has stopped its threads, it waits for no answer. */
+    private static boolean isShutDown(Executor executor) {
+        return executor instanceof ExecutorService threads && threads.isShutdown();
     }
 }

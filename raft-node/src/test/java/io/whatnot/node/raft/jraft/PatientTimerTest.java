@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class PatientTimerTest {
     private final VirtualScheduler clock = new VirtualScheduler();
-    private final PatientTimer timer = new PatientTimer(clock, () -> {});
+    private final PatientTimer timer = new PatientTimer(clock);
     private int silences;
     private boolean leaderHeard;
 
