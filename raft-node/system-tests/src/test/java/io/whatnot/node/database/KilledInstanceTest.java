@@ -8,6 +8,7 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Peers;
 import io.whatnot.client.internal.peers.JdbcDirectory;
 import io.whatnot.core.platform.Platform;
+import io.whatnot.core.testing.FreePorts;
 import io.whatnot.node.cluster.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,11 +27,18 @@ import org.junit.jupiter.api.Test;
 /** An instance is killed, and the next starts on the same machine. Without a proof, it would wait for ten minutes. */
 @Tag("slow")
 final class KilledInstanceTest extends Directories {
-    /** Prints the record when it has a lock. Its arguments are the URL and the table. */
+    /** Prints the record when it has a lock. Its arguments are the URL, the table and its endpoint. */
     public static void main(String[] arguments) throws Exception {
         DataSource source = new DriverDataSource(arguments[0], null, new Properties(), "shop", TestDatabase.PASSWORD);
-        Peers peers = Peers.jdbc(source).table(arguments[1]).host("127.0.0.1").fenceAfter(Duration.ofMinutes(10));
-        NamespaceManager.elastic("shop", peers).namespace("app").lease("/job").acquire();
+        Peers peers = Peers.jdbc(source).table(arguments[1]).fenceAfter(Duration.ofMinutes(10));
+        NamespaceManager.builder()
+                .cluster("shop")
+                .withPeers(peers)
+                .withAddress(arguments[2])
+                .build()
+                .namespace("app")
+                .lease("/job")
+                .acquire();
         try (var files = Files.newDirectoryStream(Path.of(System.getProperty("java.io.tmpdir")), "whatnot-process-*")) {
             for (Path file : files) {
                 Files.newInputStream(file).close(); // which frees the lock, and must prove nothing
@@ -46,6 +54,7 @@ final class KilledInstanceTest extends Directories {
         Thread.currentThread().join();
     }
 
+    /** Another test's instance could take the default port after the kill, and would then rightly cause a recovery. */
     private NodeProcess start(String name) throws IOException {
         String url = database.kind == TestDatabase.Kind.H2
                 ? "jdbc:h2:" + temporary.resolve("shop") + ";WRITE_DELAY=0"
@@ -54,7 +63,7 @@ final class KilledInstanceTest extends Directories {
                 temporary.resolve(name + ".log"),
                 KilledInstanceTest.class,
                 List.of("-Djava.io.tmpdir=" + temporary),
-                List.of(url, database.table));
+                List.of(url, database.table, FreePorts.pairs(1).get(0)));
     }
 
     private static String recordOf(NodeProcess process) {
