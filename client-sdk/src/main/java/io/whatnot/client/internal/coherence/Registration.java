@@ -106,6 +106,11 @@ final class Registration {
         return current != null && current.session != 0 && client.sessions.isProven(current.session, current.epoch);
     }
 
+    /** A change must not begin in a session that is about to end. */
+    private boolean isReadyForChange() {
+        return isConfirmed() && !client.sessions.awaitsConfirmation();
+    }
+
     /** Whether it has nothing in the cluster, and needs nothing. */
     boolean isGone() {
         return changes == 0 && current == null && obsolete.isEmpty();
@@ -154,7 +159,7 @@ final class Registration {
         if (client.hasLeft()) {
             return CompletableFuture.failedFuture(Errors.closed());
         }
-        return isConfirmed() ? CompletableFuture.completedFuture(null) : register();
+        return isReadyForChange() ? CompletableFuture.completedFuture(null) : register();
     }
 
     private CompletableFuture<Void> register() {
@@ -168,6 +173,14 @@ final class Registration {
     }
 
     private void register(CompletableFuture<Void> done, Deadlines deadlines) {
+        if (client.sessions.awaitsConfirmation()) {
+            client.sessions.confirm(() -> send(done, deadlines));
+        } else {
+            send(done, deadlines);
+        }
+    }
+
+    private void send(CompletableFuture<Void> done, Deadlines deadlines) {
         ElementCommand.Put put = put(CacheKeys.NONE);
         client.requests.send(
                 put,
@@ -182,18 +195,18 @@ final class Registration {
                             if (done != registering) {
                                 return; // it has timed out
                             }
-                            if (isConfirmed()) {
+                            if (isReadyForChange()) {
                                 registering = null;
                                 context.lock().later(() -> done.complete(null));
                             } else if (deadlines.nanos() - context.nanoTime() > 0 && !client.hasLeft()) {
-                                register(done, deadlines); // the command has moved to the next session
+                                register(done, deadlines); // its session has ended, or is about to
                             } else {
                                 notRegistered(
                                         done,
                                         new WhatnotException(
                                                 ErrorCode.SESSION_EXPIRED,
                                                 Outcome.NOT_APPLIED,
-                                                "its session has ended"));
+                                                "no node confirms its session"));
                             }
                         },
                         why -> notRegistered(done, why)));

@@ -86,6 +86,10 @@ public final class RequestSender {
     private long recoveryLeftMillis;
 
     private long recoveryReportedNanos;
+
+    /** When a leader last served a call. */
+    private long servedNanos;
+
     private boolean closed;
 
     public RequestSender(ClientContext context, Wire wire, ClusterView view, Listener listener) {
@@ -293,6 +297,7 @@ public final class RequestSender {
         } else {
             if (call.needsLeader()) {
                 connections.served();
+                servedNanos = context.nanoTime();
                 if (recoveryLeftMillis == 0) {
                     context.start().isOver();
                 }
@@ -411,6 +416,11 @@ public final class RequestSender {
     /** Whether the connected node answers and does not report an unreachable leader. */
     public boolean isServed() {
         return connections.isServed();
+    }
+
+    /** Whether a leader has served a call within this time. Ask only after a session has opened. */
+    public boolean wasServedWithin(long millis) {
+        return context.nanoTime() - servedNanos < TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
     /** How much longer the cluster recovers from a loss of memory; 0 if it does not. */

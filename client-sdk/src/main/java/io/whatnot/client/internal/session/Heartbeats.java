@@ -72,8 +72,25 @@ final class Heartbeats {
                 session, new SessionCommand.Heartbeat(), CallHandler.of(this::answered, why -> underWay--));
     }
 
+    /** Sends a heartbeat out of turn. Runs {@code done} under the lock, whatever the outcome. */
+    void sendNow(Runnable done) {
+        keeper.sendUnnumbered(
+                session,
+                new SessionCommand.Heartbeat(),
+                CallHandler.of(
+                        answer -> {
+                            extendBy(answer);
+                            done.run();
+                        },
+                        why -> done.run()));
+    }
+
     private void answered(Answered answer) {
         underWay--;
+        extendBy(answer);
+    }
+
+    private void extendBy(Answered answer) {
         if (answer.result() instanceof Result.Alive alive && session.isOpenIn(answer.epoch())) {
             session.extend(answer.certain(alive.deadlineMillis()));
             confirmedBy(answer);

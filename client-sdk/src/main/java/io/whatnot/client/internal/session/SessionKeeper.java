@@ -33,6 +33,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +51,9 @@ public final class SessionKeeper {
     public static final long DOUBT_LOOK_MILLIS = 50;
 
     private static final long HAND_OVER_MILLIS_MAX = 1_000;
+
+    /** For how long a leader's answer shows that the client is not cut off. */
+    private static final long LEADER_HEARD_MILLIS_MAX = 3_000;
 
     private final Logger log;
     private final ClientContext context;
@@ -180,6 +184,29 @@ public final class SessionKeeper {
      * #problem}, it opens no session.
      */
     public @Nullable String cutOff() {
+        String why = missingProof();
+        return why == null || hearsLeader() ? null : why;
+    }
+
+    /** Whether a leader answers again, but has not confirmed the open session yet, of which little time is left. */
+    public boolean awaitsConfirmation() {
+        return heartbeats != null && missingProof() != null && hearsLeader();
+    }
+
+    /** Runs {@code done} under the lock when the open session is confirmed, or can't be. */
+    public void confirm(Runnable done) {
+        Objects.requireNonNull(heartbeats).sendNow(done);
+    }
+
+    /** A read needs no session, so after an election it can overtake the heartbeat. */
+    private boolean hearsLeader() {
+        long periodMillis = heartbeats != null
+                ? heartbeats.periodMillis()
+                : context.options().sessionTtlMillis() / 3;
+        return sender.wasServedWithin(Math.min(periodMillis, LEADER_HEARD_MILLIS_MAX));
+    }
+
+    private @Nullable String missingProof() {
         if (current != null && heartbeats != null) {
             return unconfirmed(current, heartbeats);
         }
