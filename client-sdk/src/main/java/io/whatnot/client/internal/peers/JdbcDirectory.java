@@ -53,8 +53,8 @@ public final class JdbcDirectory implements Directory, AutoCloseable {
         this.secret = secret;
         this.peerPort = peerPort;
         this.log = context.log();
-        this.record = new JdbcRecord(table, log);
         this.lock = new ProcessLock(context.folder());
+        this.record = new JdbcRecord(table, lock, log);
     }
 
     @Override

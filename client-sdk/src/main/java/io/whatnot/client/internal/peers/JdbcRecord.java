@@ -17,6 +17,7 @@ final class JdbcRecord implements Platform.RecordStore {
     private static final int REPLACED_MAX = 1_000;
 
     private final PeerTable table;
+    private final ProcessLock lock;
     private final Logger log;
 
     /** The versions that this instance has replaced since anybody else wrote. Only a replica that lags can still show them. */
@@ -26,8 +27,9 @@ final class JdbcRecord implements Platform.RecordStore {
     private boolean wasStale;
     private boolean hasWarned;
 
-    JdbcRecord(PeerTable table, Logger log) {
+    JdbcRecord(PeerTable table, ProcessLock lock, Logger log) {
         this.table = table;
+        this.lock = lock;
         this.log = log;
     }
 
@@ -54,6 +56,9 @@ final class JdbcRecord implements Platform.RecordStore {
         PeerTable.Row next = new PeerTable.Row(NAME, table.newVersion(), text);
         boolean isWritten = table.replace(expected, next);
         remember(expected, isWritten ? next : null);
+        if (isWritten) {
+            lock.recordWritten(text);
+        }
         return isWritten;
     }
 

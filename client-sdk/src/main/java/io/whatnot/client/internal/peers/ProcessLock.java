@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -30,6 +31,10 @@ final class ProcessLock {
     private static final int KEPT_MAX = 32;
 
     private final Path folder;
+
+    /** The evidence of the last deaths that this process has proven, and whether it has deleted their files. */
+    private final Map<String, Boolean> proven = new LinkedHashMap<>();
+
     private @Nullable Path file;
     private @Nullable FileChannel channel;
     private boolean isClosed;
@@ -59,8 +64,33 @@ final class ProcessLock {
     }
 
     /** Whether it is certain that the process with this evidence has died. */
-    boolean hasEnded(String evidence) {
-        String name = evidence.split(" ", 2)[0];
+    synchronized boolean hasEnded(String evidence) {
+        if (proven.getOrDefault(evidence, false)) {
+            return true;
+        }
+        if (!isProvenByFile(evidence)) {
+            return false;
+        }
+        proven.put(evidence, false);
+        if (proven.size() > KEPT_MAX) {
+            proven.remove(proven.keySet().iterator().next());
+        }
+        return true;
+    }
+
+    /** Deletes the files of proven deaths that the cluster's new record does not name, because no takeover needs them. */
+    synchronized void recordWritten(String record) {
+        proven.replaceAll((evidence, isDeleted) -> isDeleted
+                || (!record.contains(nameIn(evidence))
+                        && folder.resolve(nameIn(evidence)).toFile().delete()));
+    }
+
+    private static String nameIn(String evidence) {
+        return evidence.split(" ", 2)[0];
+    }
+
+    private boolean isProvenByFile(String evidence) {
+        String name = nameIn(evidence);
         try {
             return isFree(name) && evidenceOf(folder.resolve(name)).equals(evidence);
         } catch (IOException gone) {

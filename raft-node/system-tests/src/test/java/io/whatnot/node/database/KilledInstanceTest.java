@@ -72,13 +72,42 @@ final class KilledInstanceTest extends Directories {
         return process.output();
     }
 
+    private static Platform.Identity identityOf(NodeProcess process) {
+        return new Platform.Identity("", recordOf(process).replaceFirst("(?s).*evidence: \"(.*?)\".*", "$1"), "", "");
+    }
+
+    private Path fileOf(Platform.Identity process) {
+        return temporary.resolve(process.evidence().split(" ", 2)[0]);
+    }
+
+    @Test
+    void itsFileStaysUntilTheRecordNoLongerNamesIt() throws Exception {
+        Platform.Identity identity;
+        try (NodeProcess killed = start("killed")) {
+            identity = identityOf(killed);
+            killed.kill();
+        }
+        JdbcDirectory leader = open(database.pool());
+        Platform.RecordStore record = leader.recordOf("shop").orElseThrow();
+        record.create("first"); // unless the killed one had the same database
+        assertThat(leader.fateOf(identity).hasEnded()).isTrue();
+
+        var outdated = record.read().orElseThrow();
+        assertThat(record.replace(outdated, identity.evidence())).isTrue();
+        assertThat(record.replace(outdated, "others")).isFalse();
+        assertThat(fileOf(identity)).exists();
+
+        assertThat(record.replace(record.read().orElseThrow(), "others")).isTrue();
+        assertThat(fileOf(identity)).doesNotExist();
+        assertThat(leader.fateOf(identity).hasEnded()).isTrue();
+    }
+
     @Test
     void theLockOnItsFileProvesTheDeathButACopyOfTheFileDoesNot() throws Exception {
         JdbcDirectory witness = open(database.pool());
         Platform.Identity identity;
         try (NodeProcess first = start("first")) {
-            identity = new Platform.Identity(
-                    "", recordOf(first).replaceFirst("(?s).*evidence: \"(.*?)\".*", "$1"), "", "");
+            identity = identityOf(first);
             assertThat(witness.fateOf(identity).hasEnded()).isFalse();
             first.kill();
         }
@@ -86,10 +115,13 @@ final class KilledInstanceTest extends Directories {
         assertThat(witness.fateOf(witness.identify()).hasEnded()).isFalse();
         try (NodeProcess second = start("second")) {
             assertThat(recordOf(second)).doesNotContain("  number: 1\n", "recovery_millis");
+            assertThat(fileOf(identity)).doesNotExist();
+            identity = identityOf(second);
             second.kill();
         }
+        assertThat(witness.fateOf(identity).hasEnded()).isTrue();
 
-        Path file = temporary.resolve(identity.evidence().split(" ", 2)[0]);
+        Path file = fileOf(identity);
         Files.move(Files.copy(file, temporary.resolve("copy")), file, StandardCopyOption.REPLACE_EXISTING);
         assertThat(witness.fateOf(identity).hasEnded()).isFalse();
     }
