@@ -3,6 +3,7 @@ package io.whatnot.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whatnot.client.internal.Simulated;
 import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.core.model.SessionCommand;
 import java.time.Duration;
@@ -75,6 +76,23 @@ final class CutOffWriterTest {
         node.isNowhere();
         cluster.clock.passMillis(3_400);
         assertRefused();
+    }
+
+    @Test
+    void theWaitEndsWithTheRequestTimeOutAlsoIfTheSessionLastsLonger() {
+        FakeCluster other = new FakeCluster("b:1");
+        Namespace patient = other.client(Simulated.options(List.of("b:1"), "bob", "", 120_000, 5_000, 0.01))
+                .namespace("shop");
+        Coherence prices = Coherence.of(patient, "/prices", 10, Duration.ofMillis(2_500), () -> 0);
+        other.await(prices.announce().known());
+        other.node("b:1").every(FakeCall.of(SessionCommand.Heartbeat.class), heartbeats::add);
+        other.clock.passMillis(85_000);
+        other.await(patient.getAsync("/stock", Consistency.LINEARIZABLE));
+
+        CompletableFuture<Void> known = prices.announce().known();
+        other.clock.passMillis(6_000);
+
+        assertThatThrownBy(() -> known.getNow(null)).hasMessageContaining("could not register as a writer");
     }
 
     private void answerOnlyARead() {

@@ -235,7 +235,7 @@ final class ChangePoller {
     private void askForTimeIfBehind(ClientSession session) {
         if (!isAskingForTime && TimeUnit.NANOSECONDS.toMillis(sessions.leaseNanos() - answeredNanos) > waitMillis / 2) {
             isAskingForTime = true;
-            sessions.askForTime(session, () -> {
+            sessions.sendHeartbeat(Deadlines.NONE, () -> {
                 isAskingForTime = false;
                 if (session.isOpenIn(time.epoch())) {
                     extend(session);

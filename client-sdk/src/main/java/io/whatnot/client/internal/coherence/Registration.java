@@ -174,7 +174,11 @@ final class Registration {
 
     private void register(CompletableFuture<Void> done, Deadlines deadlines) {
         if (client.sessions.awaitsConfirmation()) {
-            client.sessions.confirm(() -> send(done, deadlines));
+            client.sessions.sendHeartbeat(deadlines, () -> {
+                if (done == registering) { // an answer can follow the time-out
+                    send(done, deadlines);
+                }
+            });
         } else {
             send(done, deadlines);
         }

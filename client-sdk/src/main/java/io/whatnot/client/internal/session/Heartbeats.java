@@ -3,6 +3,7 @@ package io.whatnot.client.internal.session;
 import io.whatnot.client.internal.base.RestartableTimer;
 import io.whatnot.client.internal.connection.CallHandler;
 import io.whatnot.client.internal.connection.CallHandler.Answered;
+import io.whatnot.client.internal.connection.Deadlines;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.SessionCommand;
 import java.util.concurrent.TimeUnit;
@@ -73,10 +74,11 @@ final class Heartbeats {
     }
 
     /** Sends a heartbeat out of turn. Runs {@code done} under the lock, whatever the outcome. */
-    void sendNow(Runnable done) {
+    void sendNow(Deadlines deadlines, Runnable done) {
         keeper.sendUnnumbered(
                 session,
                 new SessionCommand.Heartbeat(),
+                deadlines,
                 CallHandler.of(
                         answer -> {
                             extendBy(answer);

@@ -193,11 +193,6 @@ public final class SessionKeeper {
         return heartbeats != null && missingProof() != null && hearsLeader();
     }
 
-    /** Runs {@code done} under the lock when the open session is confirmed, or can't be. */
-    public void confirm(Runnable done) {
-        Objects.requireNonNull(heartbeats).sendNow(done);
-    }
-
     /** A read needs no session, so after an election it can overtake the heartbeat. */
     private boolean hearsLeader() {
         long periodMillis = heartbeats != null
@@ -243,7 +238,12 @@ public final class SessionKeeper {
     }
 
     CommandCall sendUnnumbered(ClientSession session, SessionCommand command, CallHandler handler) {
-        return submit(session, 0, "", command, Binding.FAILS, Deadlines.NONE, handler);
+        return sendUnnumbered(session, command, Deadlines.NONE, handler);
+    }
+
+    CommandCall sendUnnumbered(
+            ClientSession session, SessionCommand command, Deadlines deadlines, CallHandler handler) {
+        return submit(session, 0, "", command, Binding.FAILS, deadlines, handler);
     }
 
     private CommandCall submit(
@@ -275,9 +275,12 @@ public final class SessionKeeper {
         return refused.code().isRetryable() ? Reaction.RETRY : Reaction.FINISH;
     }
 
-    /** Sends a heartbeat out of turn, whose answer tells the cluster's time. Runs {@code done} under the lock, whatever the outcome. */
-    public void askForTime(ClientSession session, Runnable done) {
-        sendUnnumbered(session, new SessionCommand.Heartbeat(), CallHandler.whenDone(done));
+    /**
+     * Sends a heartbeat of the open session out of turn. Its answer confirms the session, and tells the cluster's time. Runs {@code done}
+     * under the lock, whatever the outcome.
+     */
+    public void sendHeartbeat(Deadlines deadlines, Runnable done) {
+        Objects.requireNonNull(heartbeats).sendNow(deadlines, done);
     }
 
     // ---- opening
