@@ -18,6 +18,7 @@ import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.whatnot.core.wire.plain.Allocators;
 import io.whatnot.core.wire.plain.PlainConnection;
 import io.whatnot.core.wire.plain.PlainServer;
 import java.io.IOException;
@@ -45,8 +46,9 @@ public final class GrpcPort {
     public static NettyServerBuilder server(
             BoundedListener listener, InetSocketAddress address, ServerCredentials credentials, int frameBytesMax)
             throws IOException {
-        return NettyServerBuilder.forAddress(address)
-                .channelFactory(listener.receiving(tls(credentials), true))
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(address);
+        Allocators.configure(builder::withChildOption);
+        return builder.channelFactory(listener.receiving(tls(credentials), true))
                 .bossEventLoopGroup(listener.loops())
                 .workerEventLoopGroup(Reception.keepingLoops())
                 // The pings do its job. Setting it logs a warning if gRPC's greeting has found the connection closed.

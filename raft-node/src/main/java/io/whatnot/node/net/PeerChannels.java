@@ -11,6 +11,7 @@ import io.netty.util.internal.ThreadExecutorMap;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.NodeChannel;
 import io.whatnot.core.wire.SharedThreads;
+import io.whatnot.core.wire.plain.Allocators;
 import io.whatnot.core.wire.plain.Offer;
 import io.whatnot.core.wire.plain.PlainClient;
 import java.util.concurrent.Executor;
@@ -59,8 +60,9 @@ public final class PeerChannels {
     }
 
     private static NettyChannelBuilder builder(String endpoint, ChannelCredentials credentials) {
-        return NettyChannelBuilder.forTarget(Endpoints.target(endpoint), credentials)
-                .proxyDetector(address -> null) // the JVM's proxy is for the way out
+        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(Endpoints.target(endpoint), credentials);
+        Allocators.configure(builder::withOption);
+        return builder.proxyDetector(address -> null) // the JVM's proxy is for the way out
                 .offloadExecutor(SharedThreads.resolvers())
                 .maxInboundMessageSize(FRAME_BYTES_MAX)
                 .flowControlWindow(WINDOW_BYTES)

@@ -21,6 +21,7 @@ import io.whatnot.core.wire.SharedThreads;
 import io.whatnot.core.wire.TlsFiles;
 import io.whatnot.core.wire.Tokens;
 import io.whatnot.core.wire.Wire;
+import io.whatnot.core.wire.plain.Allocators;
 import io.whatnot.core.wire.plain.Offer;
 import io.whatnot.core.wire.plain.PlainClient;
 import java.io.IOException;
@@ -118,8 +119,9 @@ public final class NettyChannels implements AutoCloseable {
         }
         PlainClient plain = new PlainClient(Offer.PLAIN);
         ChannelFactory<SocketChannel> sockets = () -> plain.prepare(new NioSocketChannel());
-        return NettyChannelBuilder.forTarget(Endpoints.target(endpoint), credentials)
-                .proxyDetector(proxies)
+        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(Endpoints.target(endpoint), credentials);
+        Allocators.configure(builder::withOption);
+        return builder.proxyDetector(proxies)
                 .offloadExecutor(SharedThreads.resolvers())
                 .defaultServiceConfig(opened.add(endpoint) ? null : SHUFFLED)
                 .eventLoopGroup(loops)
