@@ -34,6 +34,7 @@ public final class RaftPort implements AutoCloseable {
     private @Nullable FirstReleaseGuard guard;
     private LongSupplier clusterId = () -> 0;
     private UnaryOperator<String> redirection = UnaryOperator.identity();
+    private boolean closesIdleConnections;
 
     /**
      * Creates a port that does not listen yet.
@@ -58,6 +59,14 @@ public final class RaftPort implements AutoCloseable {
     /** Tells where to connect for the endpoint of another node. Call before any other method. */
     public void redirect(UnaryOperator<String> endpoints) {
         this.redirection = endpoints;
+    }
+
+    /**
+     * Makes the clients close their idle connections. Otherwise a node keeps some to each node that it has ever led, followed or asked.
+     * Those to the leader stay, so that a rare read needs no handshake. Call before any other method.
+     */
+    public void closeIdleConnections() {
+        this.closesIdleConnections = true;
     }
 
     /**
@@ -110,7 +119,14 @@ public final class RaftPort implements AutoCloseable {
                 .with(transport.toNodes())
                 .withClusterId(clusterId)
                 .withRedirection(redirection);
+        if (closesIdleConnections) {
+            options.closingIdleConnections(this::leadsThisNode);
+        }
         return guard == null ? options : options.with(guard);
+    }
+
+    private boolean leadsThisNode(String endpoint) {
+        return server.latestLeader().map(redirection).filter(endpoint::equals).isPresent();
     }
 
     @Override

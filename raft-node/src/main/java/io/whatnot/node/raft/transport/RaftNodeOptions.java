@@ -7,6 +7,7 @@ import io.whatnot.core.time.Scheduler;
 import io.whatnot.node.net.LogLoop;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ public final class RaftNodeOptions extends NodeOptions {
     private @Nullable FirstReleaseGuard guard;
     private @Nullable LogLoop loop;
     private @Nullable Scheduler scheduler;
+    private @Nullable Predicate<String> neededWhenIdle;
     private LongSupplier clusterId = () -> 0;
     private UnaryOperator<String> redirection = UnaryOperator.identity();
     private BooleanSupplier readyToLead = () -> true;
@@ -121,6 +123,18 @@ public final class RaftNodeOptions extends NodeOptions {
     public RaftNodeOptions withRedirection(UnaryOperator<String> endpoints) {
         this.redirection = endpoints;
         return this;
+    }
+
+    /** Closes the connections to a node that gets no requests, unless the predicate holds for its redirected endpoint. */
+    public RaftNodeOptions closingIdleConnections(Predicate<String> isNeeded) {
+        this.neededWhenIdle = isNeeded;
+        return this;
+    }
+
+    /** Null if all connections stay open. */
+    @Nullable
+    Predicate<String> neededWhenIdle() {
+        return neededWhenIdle;
     }
 
     String redirect(String endpoint) {

@@ -30,8 +30,10 @@ import io.whatnot.node.raft.v1.RaftGrpc;
 import io.whatnot.node.raft.v1.RaftMessages;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -156,6 +158,14 @@ public final class RaftRpcServer implements RpcServer {
         return streams.values().stream()
                 .map(stream -> stream.sender)
                 .anyMatch(sender -> sender != null && sender.endpoint().equals(endpoint));
+    }
+
+    /** The Raft endpoint of the leader with the highest term that has a stream to this node. */
+    public Optional<String> latestLeader() {
+        return streams.values().stream()
+                .flatMap(stream -> Optional.ofNullable(stream.sender).stream())
+                .max(Comparator.comparingLong(Leader::term))
+                .map(leader -> PeerIds.of(leader.endpoint()).getEndpoint().toString());
     }
 
     /** Begins to listen.

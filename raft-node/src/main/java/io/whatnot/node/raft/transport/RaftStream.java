@@ -97,6 +97,10 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
         return calls.hasEnded();
     }
 
+    boolean awaitsAnswer() {
+        return !calls.unanswered().isEmpty();
+    }
+
     /** Sends a request. The handler may be called before this method returns. */
     void send(Message request, ResponseHandler waiting, long deadlineNanos) {
         send(calls.add(new Pending(waiting, deadlineNanos)), request);

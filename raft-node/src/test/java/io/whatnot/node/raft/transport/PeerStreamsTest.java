@@ -28,12 +28,18 @@ import org.junit.jupiter.api.Timeout;
 final class PeerStreamsTest {
     private static final PingRequest PING =
             PingRequest.newBuilder().setSendTimestamp(0).build();
+    private static final PingRequest SLOW_PING =
+            PingRequest.newBuilder().setSendTimestamp(1).build();
 
     private final VirtualScheduler scheduler = new VirtualScheduler();
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final List<RaftRpcServer> servers = new ArrayList<>();
     private final PeerStreams streams = new PeerStreams(
-            scheduler, (endpoint, credentials, loop) -> channels.computeIfAbsent(endpoint, PeerChannels::open));
+            scheduler,
+            (endpoint, credentials, loop) -> channels.compute(
+                    endpoint, (same, old) -> old == null || old.isShutdown() ? PeerChannels.open(endpoint) : old));
+    private final RaftNodeOptions options = new RaftNodeOptions("test", "n1", null, false);
+    private final CompletableFuture<Runnable> lateAnswer = new CompletableFuture<>();
 
     @AfterEach
     void close() {
@@ -60,12 +66,84 @@ final class PeerStreamsTest {
         assertThat(ping(quiet)).isSameAs(open);
     }
 
+    @Test
+    void anIdleChannelIsClosedAndTheNextRequestOpensAnother() throws Exception {
+        options.closingIdleConnections(endpoint -> false);
+        String node = startNode();
+        for (int round = 0; round < 2; round++) {
+            RaftStream stream = ping(node);
+            scheduler.pass(30_000);
+            assertThat(isClosed(node)).isFalse();
+
+            scheduler.pass(5_000);
+
+            assertThat(isClosed(node)).isTrue();
+            await().until(stream::isOver);
+            assertThat(scheduler.pending()).isZero();
+        }
+    }
+
+    @Test
+    void theChannelToTheLeaderStaysUntilAnotherNodeLeads() throws Exception {
+        String node = startNode();
+        List<String> leader = new ArrayList<>(List.of(node));
+        options.closingIdleConnections(leader::contains);
+        ping(node);
+        scheduler.pass(120_000);
+        assertThat(isClosed(node)).isFalse();
+
+        leader.clear();
+        scheduler.pass(5_000);
+
+        assertThat(isClosed(node)).isTrue();
+    }
+
+    @Test
+    void heartbeatsKeepTheStreamForEntriesOpen() throws Exception {
+        options.closingIdleConnections(endpoint -> false);
+        String node = startNode();
+        RaftStream entries = ping(node);
+
+        for (int i = 0; i < 6; i++) {
+            ping(node, RaftStream.VOTE_LANE);
+            scheduler.pass(20_000);
+        }
+
+        assertThat(ping(node)).isSameAs(entries);
+    }
+
+    @Test
+    void aChannelIsNotIdleWhileARequestWaits() throws Exception {
+        options.closingIdleConnections(endpoint -> false);
+        String node = startNode();
+        CompletableFuture<Object> answer = send(ping(node), SLOW_PING);
+        Runnable respond = lateAnswer.get();
+        ping(node); // otherwise the silence would start a probe
+
+        scheduler.pass(120_000);
+        respond.run();
+
+        assertThat(answer.get()).isEqualTo(SLOW_PING);
+    }
+
+    private boolean isClosed(String endpoint) {
+        return Objects.requireNonNull(channels.get(endpoint)).isShutdown();
+    }
+
     private RaftStream ping(String endpoint) throws Exception {
-        RaftStream stream = streams.to(endpoint, RaftStream.LOG_LANE, new RaftNodeOptions("test", "n1", null, false));
-        CompletableFuture<Object> answer = new CompletableFuture<>();
-        stream.send(PING, (result, failure) -> answer.complete(failure == null ? result : failure), Long.MAX_VALUE);
-        assertThat(answer.get()).isEqualTo(PING);
+        return ping(endpoint, RaftStream.LOG_LANE);
+    }
+
+    private RaftStream ping(String endpoint, String lane) throws Exception {
+        RaftStream stream = streams.to(endpoint, lane, options);
+        assertThat(send(stream, PING).get()).isEqualTo(PING);
         return stream;
+    }
+
+    private static CompletableFuture<Object> send(RaftStream stream, PingRequest request) {
+        CompletableFuture<Object> answer = new CompletableFuture<>();
+        stream.send(request, (result, failure) -> answer.complete(failure == null ? result : failure), Long.MAX_VALUE);
+        return answer;
     }
 
     private String startNode() throws IOException {
@@ -74,7 +152,11 @@ final class PeerStreamsTest {
         server.registerProcessor(new RpcProcessor<PingRequest>() {
             @Override
             public void handleRequest(RpcContext context, PingRequest request) {
-                context.sendResponse(request);
+                if (request.equals(SLOW_PING)) {
+                    lateAnswer.complete(() -> context.sendResponse(request));
+                } else {
+                    context.sendResponse(request);
+                }
             }
 
             @Override

@@ -310,6 +310,27 @@ final class RaftRpcTest {
     }
 
     @Test
+    void theLatestLeaderHasTheHighestTermAmongTheOpenStreams() throws Exception {
+        on(AppendEntriesRequest.class, (context, request) -> context.sendResponse(pong(ping(0))));
+        RaftRpcClient newer = client("test");
+        newer.configure(new RaftNodeOptions("test", "n3", null, false));
+        assertThat(server.latestLeader()).isEmpty();
+
+        assertAnswered(
+                ask(
+                        newer,
+                        peer(),
+                        heartbeat(8).toBuilder().setServerId("[::1]:3:77").build(),
+                        PATIENT),
+                0);
+        assertAnswered(ask(client, peer(), heartbeat(7), PATIENT), 0);
+        assertThat(server.latestLeader()).contains("[::1]:3");
+
+        newer.shutdown();
+        await().untilAsserted(() -> assertThat(server.latestLeader()).contains("n1:1"));
+    }
+
+    @Test
     void partsOfSnapshotsTravelInAStreamOfTheirOwn() throws Exception {
         List<Connection> connections = new CopyOnWriteArrayList<>();
         onPing((context, ping) -> {

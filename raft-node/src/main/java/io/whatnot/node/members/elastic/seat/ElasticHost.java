@@ -60,6 +60,7 @@ public final class ElasticHost implements Host {
         this.port = new RaftPort(cluster + SUFFIX, listen, transport, false);
         PeerPorts peerPorts = new PeerPorts();
         port.redirect(peerPorts::redirect);
+        port.closeIdleConnections();
         this.client = port.newClient(endpoint + " (instance)");
         this.calls = new PortCalls(client, peerPorts);
         port.server().registerProcessor(calls);
