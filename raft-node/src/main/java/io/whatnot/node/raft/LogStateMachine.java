@@ -335,7 +335,7 @@ final class LogStateMachine extends StateMachineAdapter {
                     store.snapshotSaved();
                     snapshotCount.incrementAndGet();
                 } else {
-                    LOG.warn("the snapshot failed: {}", status.getErrorMsg());
+                    logFailedSnapshot(status);
                 }
                 snapshotUnderWay.set(false);
             };
@@ -348,6 +348,13 @@ final class LogStateMachine extends StateMachineAdapter {
                     done.run(putOff(e));
                 }
             });
+        }
+    }
+
+    static void logFailedSnapshot(Status status) {
+        boolean isStopping = status.getRaftError() == RaftError.EPERM || status.getRaftError() == RaftError.EHOSTDOWN;
+        if (!isStopping) {
+            LOG.warn("the snapshot failed: {}", status.getErrorMsg());
         }
     }
 
