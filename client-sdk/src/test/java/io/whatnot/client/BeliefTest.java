@@ -74,6 +74,31 @@ final class BeliefTest {
     }
 
     @Test
+    void aThreadThatPausesWhileItAsksKeepsALeaseThatHeartbeatsProveMeanwhile() {
+        LeaseContext lease = ns.lease("/x").acquireAsync().join();
+        cluster.clock.pauseNextReader(Duration.ofSeconds(20));
+        assertThat(lease.isHeld()).isTrue();
+        assertThat(cluster.clock.elapsedMillis()).isEqualTo(20_000);
+        assertThat(cluster.lease(lease.id())).isNotNull();
+    }
+
+    @Test
+    void aThreadThatPausesWhileItAsksHearsOfALeaseThatEndsMeanwhile() {
+        LeaseContext lease =
+                ns.lease("/x").ttl(Duration.ofSeconds(2)).acquireAsync().join();
+        cluster.clock.pauseNextReader(Duration.ofSeconds(3));
+        assertThat(lease.isHeld()).isFalse();
+    }
+
+    @Test
+    void aThreadThatPausesWhileItAsksHearsOfAReleaseAlthoughTheSessionGoesOn() {
+        LeaseContext lease = ns.lease("/x").acquireAsync().join();
+        cluster.clock.schedule(1_000, lease::releaseAsync);
+        cluster.clock.pauseNextReader(Duration.ofSeconds(20));
+        assertThat(lease.isHeld()).isFalse();
+    }
+
+    @Test
     void aReadThatProvesNoTimeDoesNotMoveItOn() {
         LeaseContext lease = ns.lease("/x").acquireAsync().join();
         a.every(

@@ -22,11 +22,22 @@ public final class VirtualClock implements Scheduler {
     private final List<Runnable> onEachMove = new ArrayList<>();
     private volatile long nanos = NANOS_AT_THE_BEGINNING;
     private volatile long setOnMillis;
+    private volatile @Nullable Duration readerPause;
     private long lastId;
 
     @Override
     public long nanoTime() {
+        Duration pause = readerPause;
+        if (pause != null) {
+            readerPause = null;
+            pass(pause);
+        }
         return nanos;
+    }
+
+    /** The next thread that reads the clock stands still just before, while the rest of its process goes on. */
+    public void pauseNextReader(Duration time) {
+        readerPause = time;
     }
 
     /** How much time has passed. */

@@ -140,6 +140,12 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
 
     /** Returns for how long the lease is certain; negative if that time has passed. */
     long provenNanos() {
+        long left = nanosToDeadline();
+        // Without the lock, this thread may have paused after reading a deadline that others have moved since.
+        return left > 0 ? left : context.lock().get(this::nanosToDeadline);
+    }
+
+    private long nanosToDeadline() {
         long until = session.aliveUntilNanos();
         long own = deadline.isNone() ? until : session.notReachedBefore(deadline);
         return (own - until < 0 ? own : until) - keeper.sessions().leaseNanos();
@@ -155,7 +161,7 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
             // Once reported as not held, the lease must stay lost, even if a confirmation is in flight.
             context.lock().run(() -> lose(LossReason.UNPROVEN));
         }
-        return Math.max(0, left);
+        return state == State.HELD ? left : 0;
     }
 
     @Override
