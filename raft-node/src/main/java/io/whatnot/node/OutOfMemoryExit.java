@@ -40,6 +40,7 @@ final class OutOfMemoryExit {
     private static final String FLAG = "ExitOnOutOfMemoryError";
     private static final long PROBE_MILLIS = 500;
     private static final int PROBE_BYTES = 64 << 10;
+    private static final int CAUSES_MAX = 20;
     private static final String FULL_COLLECTION = "end of major GC";
 
     /** Causes of full collections that do not indicate a shortage of heap. */
@@ -61,6 +62,8 @@ final class OutOfMemoryExit {
                     + ". Start it again with more heap (-Xmx), or delete elements first.\n")
             .getBytes(StandardCharsets.UTF_8);
 
+    private static final FileOutputStream ERR = new FileOutputStream(FileDescriptor.err);
+
     private static final CountDownLatch FIRST_CHECK = new CountDownLatch(1);
 
     private OutOfMemoryExit() {}
@@ -70,18 +73,14 @@ final class OutOfMemoryExit {
         if (isDoneByTheJvm()) {
             return;
         }
-        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
-            if (failure instanceof OutOfMemoryError && !isAboutThreads(failure)) {
-                exit();
-            }
-            LOG.error("thread {} ended", thread.getName(), failure);
-        });
+        Thread.setDefaultUncaughtExceptionHandler(OutOfMemoryExit::threadEnded);
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             if (collector instanceof NotificationEmitter emitter) {
                 emitter.addNotificationListener((event, unused) -> collected(event), null, null);
             }
         }
         // A class that is first needed when the heap is full may fail to load, and for good. So rehearse.
+        printMessage(0);
         System.gc();
         if (!Uninterruptibles.awaitUninterruptibly(FIRST_CHECK, PROBE_MILLIS, TimeUnit.MILLISECONDS)) {
             LOG.debug("the JVM has not reported a collection yet");
@@ -94,6 +93,28 @@ final class OutOfMemoryExit {
     private static boolean isDoneByTheJvm() {
         HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         return jvm != null && Boolean.parseBoolean(jvm.getVMOption(FLAG).getValue());
+    }
+
+    private static void threadEnded(Thread thread, Throwable failure) {
+        try {
+            if (isCausedByFullHeap(failure)) {
+                exit();
+            }
+            LOG.error("thread {} ended", thread.getName(), failure);
+        } catch (OutOfMemoryError e) {
+            exit();
+        }
+    }
+
+    /** The JDK may wrap the error, for example while it links a lambda. */
+    private static boolean isCausedByFullHeap(Throwable failure) {
+        Throwable cause = failure;
+        for (int i = 0; cause != null && i < CAUSES_MAX; i++, cause = cause.getCause()) {
+            if (cause instanceof OutOfMemoryError) {
+                return !isAboutThreads(cause);
+            }
+        }
+        return false;
     }
 
     /** Whether the process has reached its thread limit. That is temporary, and the heap is fine. */
@@ -142,13 +163,19 @@ final class OutOfMemoryExit {
         }
     }
 
-    private static void exit() {
-        try (FileOutputStream err = new FileOutputStream(FileDescriptor.err)) {
-            err.write(MESSAGE);
-        } catch (IOException | OutOfMemoryError e) {
-            // The exit code still reports the cause.
+    private static synchronized void exit() {
+        try {
+            printMessage(MESSAGE.length);
         } finally {
             Runtime.getRuntime().halt(EXIT_CODE);
+        }
+    }
+
+    private static void printMessage(int length) {
+        try {
+            ERR.write(MESSAGE, 0, length);
+        } catch (IOException e) {
+            // The exit code still reports the cause.
         }
     }
 }

@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,9 +36,7 @@ final class OutOfMemoryTest {
         }
 
         private static void fill() {
-            await().atMost(Duration.ofSeconds(60))
-                    .until(() -> Thread.getAllStackTraces().keySet().stream()
-                            .anyMatch(thread -> thread.getName().startsWith("whatnot-reads")));
+            awaitNode();
             List<byte[]> pieces = new ArrayList<>();
             try {
                 while (!Thread.currentThread().isInterrupted()) {
@@ -50,9 +50,72 @@ final class OutOfMemoryTest {
         }
     }
 
+    /** A node beside a thread that ends with the error inside another. */
+    public static final class NodeWithAWrappedError {
+        private NodeWithAWrappedError() {}
+
+        public static void main(String[] arguments) throws InterruptedException {
+            new Thread(NodeWithAWrappedError::fail, "linker").start();
+            NodeProcess.main(arguments);
+        }
+
+        private static void fail() {
+            awaitNode();
+            throw new InternalError(new OutOfMemoryError("Java heap space"));
+        }
+    }
+
+    /** A node whose heap stays full. */
+    public static final class NodeWithoutAFreeByte {
+        private static Object[] pieces = {};
+
+        private NodeWithoutAFreeByte() {}
+
+        public static void main(String[] arguments) throws InterruptedException {
+            new Thread(NodeWithoutAFreeByte::fill, "filler").start();
+            NodeProcess.main(arguments);
+        }
+
+        private static void fill() {
+            awaitNode();
+            for (int bytes = 1 << 20; ; ) {
+                try {
+                    pieces = new Object[] {pieces, new byte[bytes]};
+                } catch (OutOfMemoryError e) {
+                    if (bytes == 0) {
+                        throw e;
+                    }
+                    bytes /= 32;
+                }
+            }
+        }
+    }
+
+    /** Not with Awaitility, which would remove the node's handler of uncaught exceptions. */
+    private static void awaitNode() {
+        while (Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().startsWith("whatnot-reads"))) {
+            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+        }
+    }
+
+    @Test
+    void theProcessEndsIfTheErrorIsWrappedInAnother() throws Exception {
+        assertEndsForItsHeap(NodeWithAWrappedError.class, "UseSerialGC");
+    }
+
+    @Test
+    void theProcessSaysWhyItEndsAlthoughNoByteIsFree() throws Exception {
+        assertEndsForItsHeap(NodeWithoutAFreeByte.class, "UseG1GC");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"UseSerialGC", "UseG1GC", "UseParallelGC"})
     void theProcessEndsThoughTheErrorWasCaught(String collector) throws Exception {
+        assertEndsForItsHeap(NodeThatSwallowsTheError.class, collector);
+    }
+
+    private void assertEndsForItsHeap(Class<?> program, String collector) throws Exception {
         List<String> endpoints = FreePorts.endpoints(2);
         // With a heap that has to grow, JDK 17 may throw before the heap is full, if another thread unpacks a class.
         List<String> flags = List.of("-XX:-UseSerialGC", "-XX:+" + collector, "-Xms100m", "-Xmx100m");
@@ -61,12 +124,11 @@ final class OutOfMemoryTest {
                 "--node=n1",
                 "--data=" + folder.resolve("n1"),
                 "--nodes=n1=" + String.join("/", endpoints));
-        try (NodeProcess node =
-                NodeProcess.start(folder.resolve("n1.log"), NodeThatSwallowsTheError.class, flags, arguments)) {
+        try (NodeProcess node = NodeProcess.start(folder.resolve("n1.log"), program, flags, arguments)) {
             await().atMost(Duration.ofSeconds(60))
                     .untilAsserted(
                             () -> assertThat(node.isAlive()).as(node::output).isFalse());
-            assertThat(node.awaitExit()).as("exit code").isEqualTo(3);
+            assertThat(node.awaitExit()).as(node::output).isEqualTo(3);
             assertThat(node.output()).contains("The node's heap is full");
         }
     }
