@@ -82,6 +82,7 @@ final class EveryWayInTest {
             manager = cluster.connect("client");
         }
 
+        @AfterAll
         @Override
         void stop() {
             super.stop();
