@@ -88,8 +88,10 @@ final class SmallHeapClusterTest {
                 deaf.add(RawClient.askingWithoutReading(cluster.endpoint(0), "shop", "/large"));
             }
             await("all but a few are cut off").atMost(Duration.ofSeconds(60)).until(() -> {
-                long cutOff = cluster.status(0).orElseThrow().getCountersOrDefault("connections_cut_off", 0);
-                return cutOff > 80;
+                assertThat(cluster.node(0).isAlive())
+                        .as(cluster.node(0)::output)
+                        .isTrue();
+                return cluster.counter(0, "connections_cut_off") > 80;
             });
             assertThat(cluster.node(0).isAlive()).isTrue();
             namespace.put("/again", Value.of("x"));
