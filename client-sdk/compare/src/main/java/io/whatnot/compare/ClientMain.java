@@ -167,7 +167,7 @@ public final class ClientMain {
             case HAZELCAST -> new HazelcastClients(addresses, count, connections);
             case REDIS -> new RedisClients(addresses, count, connections);
             case REDISSON -> new RedissonClients(addresses, count, connections);
-            case CAFFEINE, ELASTIC, FLOOR, INFINISPAN ->
+            case CAFFEINE, ELASTIC, ELASTIC_RELEASE, FLOOR, INFINISPAN ->
                 throw new IllegalStateException(contender.title + " has no such clients.");
         };
         clients.createFolder(folder);

@@ -9,6 +9,8 @@ enum Contender {
     ELASTIC("Whatnot, elastic"),
     /** The nodes and the SDK of the latest release. Only {@code --systems} chooses it. */
     RELEASE("the last release"),
+    /** Elastic instances of the latest release, in its column. Only {@code --systems} chooses them. */
+    ELASTIC_RELEASE("the last release, elastic"),
     ETCD("etcd"),
     ZOOKEEPER("ZooKeeper"),
     HAZELCAST("Hazelcast CP"),
@@ -29,19 +31,31 @@ enum Contender {
 
     /** Its name for {@code --systems}. */
     String id() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     boolean isWhatnot() {
         return this == WHATNOT || this == RELEASE;
     }
 
+    boolean isElastic() {
+        return this == ELASTIC || this == ELASTIC_RELEASE;
+    }
+
+    boolean isRelease() {
+        return column() == RELEASE;
+    }
+
     Contender column() {
-        return this == ELASTIC ? WHATNOT : this;
+        return switch (this) {
+            case ELASTIC -> WHATNOT;
+            case ELASTIC_RELEASE -> RELEASE;
+            default -> this;
+        };
     }
 
     /** Hazelcast's open-source edition keeps its log only in memory. */
     boolean hasLogOnDisk() {
-        return this != HAZELCAST && this != CAFFEINE && this != ELASTIC && this != FLOOR && this != INFINISPAN;
+        return this != HAZELCAST && this != CAFFEINE && !isElastic() && this != FLOOR && this != INFINISPAN;
     }
 }

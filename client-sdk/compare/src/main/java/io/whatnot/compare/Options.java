@@ -21,9 +21,8 @@ record Options(boolean quick, boolean disk, List<Trial> trials, List<Contender> 
         List<Contender> possible = Arrays.stream(Contender.values())
                 .filter(contender -> !disk || contender.hasLogOnDisk())
                 .toList();
-        List<Contender> contenders = possible.stream()
-                .filter(contender -> contender != Contender.RELEASE)
-                .toList();
+        List<Contender> contenders =
+                possible.stream().filter(contender -> !contender.isRelease()).toList();
         Deque<String> rest = new ArrayDeque<>(words);
         while (!rest.isEmpty()) {
             String word = rest.remove();

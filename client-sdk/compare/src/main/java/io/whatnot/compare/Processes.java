@@ -3,6 +3,7 @@ package io.whatnot.compare;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,14 +46,15 @@ final class Processes {
         return Path.of(Objects.requireNonNull(System.getProperty("compare.release"), "use scripts/compare"));
     }
 
-    /** Makes a JVM take Whatnot's classes from the latest release. */
-    static ProcessBuilder withRelease(ProcessBuilder java) {
+    /** Makes a JVM take Whatnot's classes and their libraries from the latest release. */
+    static ProcessBuilder withRelease(ProcessBuilder java) throws IOException {
         List<String> command = java.command();
         int classPath = command.indexOf("-cp") + 1;
-        String first = Stream.of("core", "client-sdk", "client-sdk/cache", "client-sdk/spring")
+        String first = Stream.of("core", "client-sdk", "client-sdk/cache", "client-sdk/spring", "raft-node")
                 .map(module -> release().resolve(module + "/target/classes") + File.pathSeparator)
                 .collect(Collectors.joining());
-        command.set(classPath, first + command.get(classPath));
+        String libraries = Files.readString(release().resolve("raft-node/embedded/target/libraries.txt"));
+        command.set(classPath, first + libraries.strip() + File.pathSeparator + command.get(classPath));
         return java;
     }
 

@@ -2,6 +2,7 @@ package io.whatnot.compare;
 
 import static io.whatnot.compare.Contender.CAFFEINE;
 import static io.whatnot.compare.Contender.ELASTIC;
+import static io.whatnot.compare.Contender.ELASTIC_RELEASE;
 import static io.whatnot.compare.Contender.ETCD;
 import static io.whatnot.compare.Contender.FLOOR;
 import static io.whatnot.compare.Contender.HAZELCAST;
@@ -21,8 +22,8 @@ enum Row {
     LOCKS_16("lock and release, per second", 16, WHATNOT, ETCD, ZOOKEEPER, HAZELCAST, REDIS, REDISSON, FLOOR),
     LOCKS_64("lock and release, per second", 64, WHATNOT, ETCD, ZOOKEEPER, HAZELCAST, REDIS, REDISSON, FLOOR),
     LOCKS_256("lock and release, per second", 256, WHATNOT, ETCD, ZOOKEEPER, HAZELCAST, REDIS, REDISSON, FLOOR),
-    ELASTIC_1("the same in an elastic instance, with Java's default flags", 1, ELASTIC),
-    ELASTIC_64("the same in an elastic instance, with Java's default flags", 64, ELASTIC),
+    ELASTIC_1("the same in an elastic instance, with Java's default flags", 1, ELASTIC, ELASTIC_RELEASE),
+    ELASTIC_64("the same in an elastic instance, with Java's default flags", 64, ELASTIC, ELASTIC_RELEASE),
     CACHED_1("cached lock and release, per second", 1, WHATNOT),
     OWN_PATHS("locks per second on 10,000 paths, 95 % on the own paths of 4 clients", 64),
     OWN_PATHS_CACHED("the same, cached", 64, WHATNOT),

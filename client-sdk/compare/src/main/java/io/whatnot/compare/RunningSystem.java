@@ -39,10 +39,10 @@ final class RunningSystem {
         try {
             List<String> arguments = new ArrayList<>(List.of(contender.name()));
             arguments.addAll(servers.start());
-            ProcessBuilder client = contender == Contender.ELASTIC
+            ProcessBuilder client = contender.isElastic()
                     ? Processes.defaultJava(ClientMain.class.getName(), arguments)
                     : Processes.java("2g", ClientMain.class.getName(), arguments);
-            if (contender == Contender.RELEASE) {
+            if (contender.isRelease()) {
                 client = Processes.withRelease(client);
             } else if (contender == Contender.INFINISPAN) {
                 client = Processes.isolated(client);

@@ -44,7 +44,7 @@ final class Servers {
         Path folder = Files.createTempDirectory(site.data, contender.id());
         return switch (contender) {
             case WHATNOT, RELEASE -> startWhatnot();
-            case ELASTIC -> startElastic(folder);
+            case ELASTIC, ELASTIC_RELEASE -> startElastic(folder);
             case FLOOR -> startFloor(folder);
             case ETCD -> startEtcd(folder);
             case ZOOKEEPER -> startZooKeeper(folder);
@@ -109,7 +109,8 @@ final class Servers {
         for (int node = 0; node < NODES - 1; node++) {
             Path ready = folder.resolve("ready" + node);
             List<String> arguments = List.of(ready.toString(), folder.toString(), address(freePairOfPorts()));
-            launch(node, Processes.defaultJava(ElasticInstance.class.getName(), arguments));
+            ProcessBuilder java = Processes.defaultJava(ElasticInstance.class.getName(), arguments);
+            launch(node, contender.isRelease() ? Processes.withRelease(java) : java);
             awaitStart(() -> Files.exists(ready));
         }
         return List.of(folder.toString(), address(freePairOfPorts()));

@@ -47,7 +47,7 @@ record Table(List<Contender> columns, Results results, long warmUpSeconds) {
         if (cell.contender().column() == Contender.WHATNOT || cell.row() == Row.WARM_UP || cell.row() == Row.STALE) {
             return figure;
         }
-        return results.ratio(Cell.ours(cell.row()), cell)
+        return results.ratio(cell(cell.row(), Contender.WHATNOT), cell)
                 .map(ratio -> figure + " (" + ratio(ratio.median()) + ")")
                 .orElse(figure);
     }

@@ -30,6 +30,14 @@ final class ReportTest {
     }
 
     @Test
+    void elasticInstancesAreComparedWithThoseOfTheRelease() {
+        results.put(new Cell(Row.ELASTIC_1, Contender.ELASTIC), List.of(700.0));
+        results.put(new Cell(Row.ELASTIC_1, Contender.ELASTIC_RELEASE), List.of(1_000.0));
+        Table table = new Table(List.of(Contender.WHATNOT, Contender.RELEASE), results, 40);
+        assertThat(table.line(Row.ELASTIC_1)).endsWith("flags | 1 | 700 | 1,000 (0.70) |\n");
+    }
+
+    @Test
     void aTargetForATimeIsReachedByALowerRatio() {
         results.put(Cell.ours(Row.UPDATE), List.of(250.0));
         results.put(Cell.ours(Row.LOCK_TIME), List.of(100.0));
