@@ -67,7 +67,8 @@ public class WhatnotAutoConfiguration {
         if (!application.isEmpty()) {
             builder.name(application);
         }
-        properties.applyTo(builder);
+        String secret = elastic.secret();
+        properties.applyTo(builder, secret != null && properties.endpoints() != null && !properties.isLocal());
         cachedLeases.applyTo(builder);
         Optional<Peers> peers = properties.isLocal()
                 ? Optional.empty()
@@ -76,7 +77,6 @@ public class WhatnotAutoConfiguration {
         if (peers.isPresent() && ElasticProperties.isTrainingRun()) {
             return builder.local();
         }
-        String secret = elastic.secret();
         if (peers.isPresent()) {
             properties.requireFitForPeers();
             elastic.applyTo(builder, peers.get());

@@ -72,8 +72,9 @@ public record WhatnotProperties(
 
     /** Sets everything but the endpoints.
      *
+     * @param usesSecret whether the cluster's secret encrypts the connections
      * @throws WrongPropertyException if a value breaks a rule */
-    void applyTo(NamespaceManager.Builder builder) {
+    void applyTo(NamespaceManager.Builder builder, boolean usesSecret) {
         requireBetween("whatnot.session-ttl", sessionTtl, SESSION_TTL_MIN, SESSION_TTL_MAX);
         requireBetween("whatnot.request-timeout", requestTimeout, Duration.ofMillis(1), Duration.ofDays(1));
         builder.sessionTtl(sessionTtl).requestTimeout(requestTimeout);
@@ -98,16 +99,16 @@ public record WhatnotProperties(
             builder.tls(new Tls(tls.authorities, tls.certificate, tls.key));
         }
         if (user != null || password != null) {
-            builder.credentials(credentials());
+            builder.credentials(credentials(usesSecret));
         }
     }
 
-    private Credentials credentials() {
+    private Credentials credentials(boolean usesSecret) {
         if (user == null || user.isEmpty() || password == null || password.isEmpty()) {
             throw new WrongPropertyException(
                     "only one of whatnot.user and whatnot.password is set", "Set both, or none of them.");
         }
-        if (!tls.isOn()) {
+        if (!tls.isOn() && !usesSecret) {
             throw new WrongPropertyException(
                     "whatnot.password is set, but passwords are sent only over TLS",
                     "Set whatnot.tls.authorities to the file of the authorities that signed the nodes' certificates, or"

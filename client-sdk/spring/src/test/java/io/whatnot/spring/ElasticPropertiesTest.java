@@ -280,7 +280,7 @@ final class ElasticPropertiesTest {
                 });
     }
 
-    private static String freeEndpoint() throws IOException {
+    static String freeEndpoint() throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         for (int tries = 1; ; tries++) {
             int port = ThreadLocalRandom.current().nextInt(20_000, 30_000);
@@ -297,7 +297,7 @@ final class ElasticPropertiesTest {
     }
 
     /** A service of one instance, with its record in memory. */
-    private static final class Alone implements Peers, Platform.RecordStore {
+    static final class Alone implements Peers, Platform.RecordStore {
         private final String endpoint;
         private Optional<Version> record = Optional.empty();
         private final CountDownLatch isUp;
