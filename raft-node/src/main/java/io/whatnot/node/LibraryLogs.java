@@ -48,7 +48,7 @@ final class LibraryLogs {
     }
 
     /** It logs a stack trace for each client that leaves with unread answers. The application's own servers have other threads. */
-    private static void quietGrpc() {
+    static synchronized void quietGrpc() {
         Logger grpc = Logger.getLogger("io.grpc.netty.NettyServerHandler");
         if (grpc.getFilter() == null && !grpc.isLoggable(Level.FINE)) {
             grpc.setFilter(line -> line.getLevel().equals(Level.SEVERE)
