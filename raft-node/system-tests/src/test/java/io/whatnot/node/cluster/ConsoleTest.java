@@ -48,6 +48,8 @@ final class ConsoleTest {
         cluster = TestCluster.of(folder.resolve("cluster"), 3);
         addresses = FreePorts.endpoints(3);
         cluster.http(addresses);
+        // The browser can starve the leader, and reports the 503 of an election as an error.
+        cluster.electionTimeout(4_000);
         cluster.startAll();
         manager = cluster.connect("the shop");
         if (TestSize.isFull()) { // the ids of an elastic cluster, which JavaScript's numbers would round
