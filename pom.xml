@@ -87,12 +87,14 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
+    <!-- The paths that Error Prone leaves out; scripts/lint can add more. -->
+    <lint.excluded>.*/target/generated-.*</lint.excluded>
     <test.output.redirected>true</test.output.redirected>
     <test.jvm.args></test.jvm.args>
     <tests.heap></tests.heap>
     <!-- JUnit tags; docs/testing.md says what runs these tests. -->
     <tests.excluded>slow,database,faults,releases,thorough,benchmark</tests.excluded>
-    <!-- So many JVMs run the test classes of a module side by side. -->
+    <!-- A small module needs only one JVM for its test classes. A large one has 1C: one for each core. -->
     <tests.jvms>1</tests.jvms>
     <!-- Slow classes should start early, so that short ones fill the gaps at the end. -->
     <tests.order>alphabetical</tests.order>
@@ -371,7 +373,7 @@
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
                 <compilerArgs combine.children="append">
-                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:PackageLocation:ERROR -Xep:NullAway:ERROR -Xep:FutureReturnValueIgnored:OFF -XepOpt:NullAway:AnnotatedPackages=io.whatnot -XepOpt:NullAway:UnannotatedSubPackages=io.whatnot.core.protocol.(v1|log),io.whatnot.node.raft.v1,io.whatnot.node.port.etcd.v3 -XepOpt:NullAway:JSpecifyMode=false</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:${lint.excluded} -Xep:PackageLocation:ERROR -Xep:NullAway:ERROR -Xep:FutureReturnValueIgnored:OFF -XepOpt:NullAway:AnnotatedPackages=io.whatnot -XepOpt:NullAway:UnannotatedSubPackages=io.whatnot.core.protocol.(v1|log),io.whatnot.node.raft.v1,io.whatnot.node.port.etcd.v3 -XepOpt:NullAway:JSpecifyMode=false</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>

@@ -11,7 +11,7 @@
   <description>The model, the protocol, the replicated state machine and the engine around it.</description>
   <properties>
     <module.name>io.whatnot.core</module.name>
-    <tests.jvms>2</tests.jvms>
+    <tests.jvms>1C</tests.jvms>
     <!-- how much was tried at random is to be seen; what the tests provoke is logged to target/test-N.log -->
     <test.output.redirected>false</test.output.redirected>
   </properties>

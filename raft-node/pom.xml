@@ -11,7 +11,7 @@
   <description>A node of a cluster: the engine over JRaft, behind gRPC.</description>
 
   <properties>
-    <tests.jvms>3</tests.jvms>
+    <tests.jvms>1C</tests.jvms>
     <module.name>io.whatnot.node</module.name>
   </properties>
 
@@ -126,4 +126,15 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>slow</id>
+      <activation><property><name>groups</name><value>slow</value></property></activation>
+      <properties>
+        <!-- The searches of the models compute for minutes. -->
+        <tests.compiler>-XX:TieredStopAtLevel=4</tests.compiler>
+      </properties>
+    </profile>
+  </profiles>
 </project>

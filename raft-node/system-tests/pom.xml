@@ -13,8 +13,9 @@
   <description>The tests that start processes or whole clusters, and the programs behind scripts/faults and the scripts/checks.</description>
 
   <properties>
-    <!-- More than there are cores, because tests of clusters wait half of the time. -->
+    <!-- Only an upper bound: TestBudget decides how many classes run at once. -->
     <tests.jvms>5</tests.jvms>
+    <tests.compiler>-XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput -XX:CompilerDirectivesFile=src/test/resources/compiler-directives.json</tests.compiler>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
@@ -87,17 +88,7 @@
       <id>full-size</id>
       <activation><property><name>tests.full</name></property></activation>
       <properties>
-        <!-- At full size the tests compute more than they wait, and five JVMs starve each other's nodes. -->
-        <tests.jvms>3</tests.jvms>
-      </properties>
-    </profile>
-    <profile>
-      <id>slow</id>
-      <activation><property><name>groups</name><value>slow</value></property></activation>
-      <properties>
-        <!-- Most of these tests start processes. Beside five JVMs of them, a node can need 20 s to start. -->
-        <tests.jvms>3</tests.jvms>
-        <tests.order>reversealphabetical</tests.order>
+        <tests.compiler>-XX:TieredStopAtLevel=4</tests.compiler>
       </properties>
     </profile>
   </profiles>

@@ -2,6 +2,7 @@ package io.whatnot.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.core.testing.StartsProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code scripts/lib/common.sh} builds and starts, in a copy of the project whose Maven only makes empty jars. */
 @Timeout(120)
+@StartsProcesses
 final class LauncherTest {
     private static final String MAVEN = """
         #!/bin/sh

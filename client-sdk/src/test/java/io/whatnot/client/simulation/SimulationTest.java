@@ -3,6 +3,7 @@ package io.whatnot.client.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.testing.Seeds;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.core.testing.TestSize;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /** Everything above Raft, on one thread, under faults: {@code scripts/checks/simulate} runs more of it. */
+@StartsProcesses
 final class SimulationTest {
     private static final int SEEDS = TestSize.of("simulation.seeds", 2, 20);
     private static final int SEEDS_IN_ANOTHER_JVM = Math.min(SEEDS, TestSize.of("simulation.again", 1, 20));

@@ -3,6 +3,7 @@ package io.whatnot.core.testing;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.List;
  *
  * <p>A port that the system chooses can go to another server, or to an outgoing connection, as soon as it is closed. So these
  * ports are below the system's range, and below that of {@code scripts/cluster}. A JVM reserves a block of them by listening at
- * the block's first port, and hands out each of the others only once.
+ * the block's first port, and hands out each of the others only once. {@link TestResources} checks that a test class frees them.
  */
 public final class FreePorts {
     private static final String LOOPBACK = "127.0.0.1";
@@ -67,6 +68,7 @@ public final class FreePorts {
                 reserveBlock();
             }
             try (ServerSocket probe = new ServerSocket(next++, 1, address)) {
+                TestResources.handedOut(new InetSocketAddress(address, probe.getLocalPort()));
                 return probe.getLocalPort();
             } catch (BindException e) {
                 // Another program listens there. If no port works at this address, the system's choice fails too, and

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.all.host.Application;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.StartsProcesses;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The {@link Application} runs beside the libraries of other people. The working folder is target. */
+@StartsProcesses
 final class HostLibrariesTest {
     private static final String JAR = System.getProperty("jar");
 

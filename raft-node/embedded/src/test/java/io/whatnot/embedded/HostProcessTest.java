@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.StartsProcesses;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two instances work in a process that has its own wishes. */
+@StartsProcesses
 final class HostProcessTest {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 

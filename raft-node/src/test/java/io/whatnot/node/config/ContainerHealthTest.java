@@ -3,6 +3,7 @@ package io.whatnot.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.StartsProcesses;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The image's health check, against a port that answers as a node does. */
 @Timeout(120)
+@StartsProcesses
 final class ContainerHealthTest {
     @Test
     void withoutTlsTheStatusDecides() throws Exception {

@@ -17,6 +17,7 @@ import io.whatnot.core.model.Permission;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Right;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.node.config.NodeConfig;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What one cluster has written down, another one has afterwards. */
 @Timeout(120)
+@StartsProcesses
 final class BackupCommandsTest {
     private static final int DONE = 0;
     private static final int FAILED = 1;

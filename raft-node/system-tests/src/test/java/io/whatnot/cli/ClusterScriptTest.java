@@ -3,6 +3,7 @@ package io.whatnot.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.whatnot.core.testing.StartsProcesses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code scripts/cluster}, run as a user runs it. */
 @Timeout(300)
+@StartsProcesses
 final class ClusterScriptTest {
     private static final int DONE = 0;
     private static final int FAILED = 1;

@@ -3,6 +3,7 @@ package io.whatnot.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.core.testing.StartsProcesses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Writer;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Commands list and delete trees that are larger than their heap. */
 @Tag("thorough")
 @Timeout(600)
+@StartsProcesses
 final class LargeTreesTest {
     private static final int WIDE = 5_000;
     private static final int VALUE_BYTES = 10_000;

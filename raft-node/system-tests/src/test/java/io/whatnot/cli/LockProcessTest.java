@@ -9,6 +9,7 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.StartsProcesses;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The command {@code lock} as a process, with a process of its own below it. */
 @Timeout(120)
+@StartsProcesses
 final class LockProcessTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")

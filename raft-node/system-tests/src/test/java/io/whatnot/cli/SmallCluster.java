@@ -4,7 +4,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.Patience;
+import io.whatnot.core.testing.TestResources;
 import io.whatnot.node.WhatnotNode;
+import io.whatnot.node.cluster.FirstElection;
 import io.whatnot.node.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,6 +32,7 @@ final class SmallCluster implements AutoCloseable {
         for (int i = 0; i < size; i++) {
             members.add(new NodeConfig.Member("n" + (i + 1), endpoints.get(2 * i), endpoints.get(2 * i + 1)));
         }
+        TestResources.started(this);
         for (NodeConfig.Member self : members) {
             nodes.add(WhatnotNode.start(
                     new NodeConfig(
@@ -44,7 +48,7 @@ final class SmallCluster implements AutoCloseable {
                             access,
                             10_000,
                             false,
-                            500,
+                            Patience.ELECTION_MILLIS,
                             200,
                             100_000,
                             64 << 20,
@@ -59,8 +63,12 @@ final class SmallCluster implements AutoCloseable {
                     why -> {}));
         }
         // A new cluster serves at level 1 for a moment, where it has fewer commands and settings.
-        await().atMost(Duration.ofSeconds(60))
-                .until(() -> nodes.stream().allMatch(node -> node.status().getFeatureLevel() == FeatureLevel.NEWEST));
+        await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(25)).until(() -> {
+            if (FirstElection.isDue(nodes.get(0).status())) {
+                FirstElection.begin(members.get(0).raft());
+            }
+            return nodes.stream().allMatch(node -> node.status().getFeatureLevel() == FeatureLevel.NEWEST);
+        });
     }
 
     /** Lets the first node create a key namespace, as if it had the port for etcd's clients. */
@@ -76,5 +84,6 @@ final class SmallCluster implements AutoCloseable {
     public void close() {
         nodes.forEach(WhatnotNode::close);
         nodes.clear();
+        TestResources.closed(this);
     }
 }

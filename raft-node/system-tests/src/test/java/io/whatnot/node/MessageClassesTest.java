@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.entity.LocalStorageOutter.LocalSnapshotPbMeta;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.node.cluster.NodeProcess;
 import io.whatnot.node.raft.v1.ElasticMessages;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@StartsProcesses
 final class MessageClassesTest {
     /** Protobuf warns once for each class, so this needs a process of its own. */
     public static void main(String[] arguments) throws IOException {

@@ -3,6 +3,7 @@ package io.whatnot.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.node.cluster.NodeProcess;
 import io.whatnot.node.members.elastic.seat.TemporaryFolder;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@StartsProcesses
 final class TemporaryFolderTest {
     /** Holds two folders, so that it also looks at a folder of its own. */
     public static void main(String[] arguments) throws IOException {

@@ -6,6 +6,7 @@ import io.whatnot.client.Consistency;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.StartsProcesses;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -21,6 +22,7 @@ import org.testcontainers.junit.jupiter.Testcontainers;
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Testcontainers(disabledWithoutDocker = true)
+@StartsProcesses
 abstract class ContainersTest {
     private final int size;
 

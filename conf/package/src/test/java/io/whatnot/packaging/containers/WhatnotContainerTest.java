@@ -7,6 +7,7 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.NodeStatus;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.testing.WhatnotContainer;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +20,7 @@ import org.testcontainers.junit.jupiter.Testcontainers;
 @Tag("containers")
 @Timeout(300)
 @Testcontainers(disabledWithoutDocker = true)
+@StartsProcesses
 final class WhatnotContainerTest {
     @Test
     void clientsConnectToItAndFindItAgainWhenItHasRestarted() throws Exception {

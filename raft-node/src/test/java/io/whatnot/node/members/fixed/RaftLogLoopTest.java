@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.core.testing.TestSize;
 import io.whatnot.node.raft.jraft.JRaftOptions;
 import java.io.File;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What a log runs on its loop, and what it keeps off it. */
 @Timeout(60)
+@StartsProcesses
 final class RaftLogLoopTest extends WithLogs {
     @Test
     void aHeartbeatIsNotQuickIfItsTermIsNewOrTheNodeIsFarBehind() throws IOException {

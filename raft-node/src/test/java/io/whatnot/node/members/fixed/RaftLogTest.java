@@ -14,6 +14,7 @@ import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.whatnot.core.engine.base.ReplicatedLog;
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.node.members.fixed.folder.MetadataFile;
 import io.whatnot.node.members.fixed.folder.RaftLogOptions;
 import io.whatnot.node.net.NodeTransport;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** One node's log: its folder, its address, and that it leads itself. */
 @Timeout(60)
+@StartsProcesses
 final class RaftLogTest extends WithLogs {
     @Test
     void aNodeAloneLeadsItselfAndAppliesWhatIsAppended() throws IOException {

@@ -60,6 +60,11 @@ public final class RaftTargets {
 
     private RaftTargets() {}
 
+    /** Frees the port of the node behind {@link #stream}. Call it after the last input. */
+    public static void close() {
+        SERVER.log.close();
+    }
+
     private static Path folder() {
         try {
             Path folder = Files.createTempDirectory("fuzz-raft");
@@ -169,7 +174,7 @@ public final class RaftTargets {
     }
 
     /** A node's server, with nothing to it but that it answers on the thread that asks. */
-    private record Server(RaftRpcServer server) {
+    private record Server(RaftRpcServer server, RaftLog log) {
         /** Of a node that takes no part. */
         private static final class NoLog implements RaftMembership.Log {
             @Override
@@ -279,7 +284,7 @@ public final class RaftTargets {
                                         scheduler,
                                         fatal,
                                         new RaftMembership(endpoint, metadata, lostState, new NoLog()))));
-                return new Server(server);
+                return new Server(server, log);
             } catch (IOException e) {
                 throw new AssertionError(e);
             }

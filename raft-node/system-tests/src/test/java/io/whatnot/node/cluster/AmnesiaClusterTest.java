@@ -35,6 +35,7 @@ final class AmnesiaClusterTest {
     void make() throws Exception {
         cluster = TestCluster.of(folder, 3);
         cluster.logOnDisk(false);
+        cluster.shortElections();
     }
 
     @AfterEach

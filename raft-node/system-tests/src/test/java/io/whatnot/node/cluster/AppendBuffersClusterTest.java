@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.alipay.sofa.jraft.util.ByteBufferCollector;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.StartsProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** It needs processes of its own, because JRaft decides once in a process whether it pools its buffers. */
 @Tag("slow")
 @Timeout(300)
+@StartsProcesses
 final class AppendBuffersClusterTest {
     @Test
     void aLeaderKeepsNoBufferOfAnAnsweredAppend(@TempDir Path folder) throws Exception {

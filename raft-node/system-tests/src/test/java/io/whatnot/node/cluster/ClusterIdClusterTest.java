@@ -64,6 +64,7 @@ final class ClusterIdClusterTest {
         String id = awaitOneId();
 
         cluster.close();
+        cluster.shortElections();
         for (int node = 0; node < 3; node++) {
             cluster.start(node);
             assertThat(idOf(node)).isEqualTo(id);

@@ -70,6 +70,7 @@ final class CoherentCacheClusterTest {
             writeInTurns();
 
             cluster.stopAll();
+            cluster.shortElections();
             cluster.startAll();
             write(caches.get(1));
             writeInTurns();

@@ -11,6 +11,7 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.protocol.v1.WhatnotGrpc;
+import io.whatnot.core.testing.StartsProcesses;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Ten thousand connections that say nothing, or half of something, against a node in a process of its own. */
 @Tag("benchmark")
 @Timeout(180)
+@StartsProcesses
 final class ConnectionsClusterTest {
     private static final int SILENT = 10_000;
     private static final int IDLE = 2_000;

@@ -10,6 +10,7 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.core.testing.TestSize;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,6 +33,7 @@ import org.openqa.selenium.Keys;
         value = "io.whatnot.node.cluster.Browser#isInstalled",
         disabledReason =
                 "there is no chromium with chromedriver: install Debian's packages chromium and chromium-driver")
+@StartsProcesses
 final class ConsoleTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 
@@ -48,8 +50,6 @@ final class ConsoleTest {
         cluster = TestCluster.of(folder.resolve("cluster"), 3);
         addresses = FreePorts.endpoints(3);
         cluster.http(addresses);
-        // The browser can starve the leader, and reports the 503 of an election as an error.
-        cluster.electionTimeout(4_000);
         cluster.startAll();
         manager = cluster.connect("the shop");
         if (TestSize.isFull()) { // the ids of an elastic cluster, which JavaScript's numbers would round

@@ -13,6 +13,7 @@ import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Right;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.core.wire.TrialAuthority;
 import io.whatnot.node.config.NodeConfig;
 import java.nio.file.Path;
@@ -38,6 +39,7 @@ import org.openqa.selenium.Keys;
         value = "io.whatnot.node.cluster.Browser#isInstalled",
         disabledReason =
                 "there is no chromium with chromedriver: install Debian's packages chromium and chromium-driver")
+@StartsProcesses
 final class ConsoleViewsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final Duration LONG = Duration.ofHours(1);

@@ -8,6 +8,7 @@ import io.whatnot.client.Tls;
 import io.whatnot.core.fuzz.Corpus;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.core.testing.TestSize;
 import io.whatnot.core.wire.TrialAuthority;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Fuzzes the TLS handshake at all ports of a running node. {@code -Dhandshakes.rounds=1000} runs it for longer. */
 @Timeout(900)
 @Tag("slow")
+@StartsProcesses
 final class DamagedHandshakesClusterTest {
     private static final int ROUNDS = TestSize.of("handshakes.rounds", 4, 40);
 

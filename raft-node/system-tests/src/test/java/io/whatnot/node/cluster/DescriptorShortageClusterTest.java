@@ -7,6 +7,7 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.node.members.fixed.folder.MetadataFile;
 import java.io.File;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node that may open no file and no connection for a while works again without a restart. */
 @Timeout(180)
 @Tag("slow")
+@StartsProcesses
 final class DescriptorShortageClusterTest {
     @Test
     @Tag("slow")

@@ -7,6 +7,7 @@ import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.core.testing.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A leader whose disk takes no more: it stops and says so, the others go on, and what was acknowledged is there. */
 @Timeout(120)
+@StartsProcesses
 final class DiskFailureClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int COULD_NOT_GO_ON = 1;
@@ -62,7 +64,7 @@ final class DiskFailureClusterTest {
     @MethodSource("logs")
     void aLeaderThatCannotWriteItsMetadataStopsBeforeItSaysWhatHangsOnThemAndTheOthersGoOn(String log)
             throws Exception {
-        cluster = ProcessCluster.start(folder, 3, "--raft.log=" + log);
+        cluster = ProcessCluster.start(folder, 3, ProcessCluster.SHORT_ELECTIONS, "--raft.log=" + log);
         int leader = cluster.awaitLeader();
         try (NamespaceManager before = connect(Duration.ofSeconds(20))) {
             before.namespace("shop").put("/before", Value.of("x"));
@@ -96,7 +98,7 @@ final class DiskFailureClusterTest {
     @Test
     @Tag("slow")
     void aLeaderWhoseDiskIsFullUnderTheLogStopsAndNothingAcknowledgedIsLost() throws Exception {
-        cluster = ProcessCluster.start(folder, 3, "--raft.log=rocksdb");
+        cluster = ProcessCluster.start(folder, 3, ProcessCluster.SHORT_ELECTIONS, "--raft.log=rocksdb");
         int leader = cluster.awaitLeader();
         try (NamespaceManager client = connect(Duration.ofMinutes(1))) {
             Namespace ns = client.namespace("shop");

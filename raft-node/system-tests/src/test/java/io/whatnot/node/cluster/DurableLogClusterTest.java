@@ -10,6 +10,7 @@ import io.whatnot.client.Put;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.core.testing.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes as processes whose logs are on disk: what they know outlives them. */
 @Timeout(120)
+@StartsProcesses
 final class DurableLogClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -45,7 +47,8 @@ final class DurableLogClusterTest {
     }
 
     private void start() throws IOException {
-        cluster = ProcessCluster.start(folder, 3, "--raft.log=rocksdb", "--raft.snapshotEntries=100");
+        cluster = ProcessCluster.start(
+                folder, 3, ProcessCluster.SHORT_ELECTIONS, "--raft.log=rocksdb", "--raft.snapshotEntries=100");
     }
 
     /** A client that waits for a cluster which is started again, and whose session lives meanwhile. */

@@ -5,10 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.core.NodeImpl;
-import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
-import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
-import com.google.protobuf.Message;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.Value;
@@ -99,26 +96,10 @@ final class EarlyElectionClusterTest {
         return NamespaceManager.builder().requestTimeout(PATIENCE).sessionTtl(PATIENCE.multipliedBy(2));
     }
 
-    /** Starts all nodes, and tells one to stand, as a leader does that hands over. */
-    @SuppressWarnings("NullAway") // the closure sends nothing, so it needs no context
     private static void start(TestCluster cluster, int leader) throws IOException {
         cluster.electionTimeout(ELECTION_MILLIS);
-        for (int i = 0; i < cluster.size(); i++) {
-            cluster.start(i);
-        }
-        await().atMost(PATIENCE)
-                .until(() -> cluster.running().stream()
-                        .allMatch(node -> node.status().getRole().equals("electing")));
-        TimeoutNowRequest request = TimeoutNowRequest.newBuilder()
-                .setGroupId("test")
-                .setServerId(cluster.raft(leader))
-                .setPeerId(cluster.raft(leader))
-                .setTerm(cluster.node(leader).status().getTerm())
-                .build();
-        jraft(cluster, leader).handleTimeoutNowRequest(request, new RpcRequestClosure(null) {
-            @Override
-            public void sendResponse(Message response) {}
-        });
+        cluster.firstLeader(leader);
+        cluster.startAll();
         assertThat(cluster.awaitLeader()).isEqualTo(leader);
     }
 

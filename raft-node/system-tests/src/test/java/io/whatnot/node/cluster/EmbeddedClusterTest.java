@@ -72,7 +72,7 @@ final class EmbeddedClusterTest {
     }
 
     private Raft raft(String self, String... founders) {
-        return Raft.node(self, founders).data(folder.resolve(port(self))).set("raft.electionTimeoutMillis", "500");
+        return Raft.node(self, founders).data(folder.resolve(port(self)));
     }
 
     private static String port(String endpoint) {

@@ -43,6 +43,7 @@ final class EtcdMonitoringClusterTest {
         try (TestCluster cluster = TestCluster.of(folder, 3);
                 EtcdCaller client = new EtcdCaller(port, InsecureChannelCredentials.create())) {
             cluster.etcd(ports);
+            cluster.shortElections();
             cluster.startAll();
             SOON.ignoreExceptions().untilAsserted(() -> client.call("KV/Put", PUT, PutResponse.getDefaultInstance()));
 

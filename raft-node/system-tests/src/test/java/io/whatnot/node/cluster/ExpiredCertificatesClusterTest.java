@@ -8,6 +8,7 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Tls;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.core.wire.PemFile;
 import io.whatnot.core.wire.TrialAuthority;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Whichever side's certificate has expired, both sides say so, with its date. */
 @Tag("slow")
 @Timeout(600)
+@StartsProcesses
 final class ExpiredCertificatesClusterTest {
     private static final ConditionFactory SOON = await().atMost(Duration.ofMinutes(2));
     private static final List<String> HOSTS = List.of("127.0.0.1");

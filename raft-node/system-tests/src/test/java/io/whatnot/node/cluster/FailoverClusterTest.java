@@ -7,6 +7,7 @@ import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.WhatnotException;
+import io.whatnot.core.testing.StartsProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("benchmark")
 @Timeout(600)
+@StartsProcesses
 final class FailoverClusterTest {
     private static final int CLIENTS = 4;
     private static final Duration LONG = Duration.ofSeconds(10);
@@ -50,7 +52,7 @@ final class FailoverClusterTest {
     private void measure(String what, Going going) throws Exception {
         int runs = Integer.getInteger("failover.runs", 1);
         List<Long> gaps = new ArrayList<>();
-        try (ProcessCluster cluster = ProcessCluster.start(folder, 3);
+        try (ProcessCluster cluster = ProcessCluster.start(folder, 3, ProcessCluster.SHORT_ELECTIONS);
                 Load load = new Load(cluster)) {
             for (int run = 0; run < runs; run++) {
                 int leader = cluster.awaitLeader();

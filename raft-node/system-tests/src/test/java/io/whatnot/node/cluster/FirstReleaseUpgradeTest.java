@@ -9,6 +9,7 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.StartsProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("releases")
 @Tag("thorough")
 @Timeout(900)
+@StartsProcesses
 final class FirstReleaseUpgradeTest {
     @Test
     void todaysNodeRefusesToJoinAndARestartOfAllNodesKeepsDataAndLocks(@TempDir Path folder) throws Exception {

@@ -44,6 +44,7 @@ final class GrowingTokensClusterTest {
                 await().atMost(PATIENCE)
                         .until(() -> cluster.node(2).engine().state().epoch() == 21);
                 cluster.stopAll();
+                cluster.shortElections();
                 cluster.emptyDisk(0);
                 cluster.emptyDisk(1);
                 told.clear();
@@ -61,6 +62,7 @@ final class GrowingTokensClusterTest {
             String id = cluster.node(0).status().getClusterId();
             long before = token(cluster);
             cluster.stopAll();
+            cluster.shortElections();
             cluster.startAll();
             assertThat(cluster.node(0).status().getClusterId()).isEqualTo(id);
             assertThat(token(cluster)).isGreaterThan(before);
@@ -89,6 +91,7 @@ final class GrowingTokensClusterTest {
                 assertThat(Revision.epochOf(token(cluster))).isZero();
             }
             cluster.stopAll();
+            cluster.shortElections();
             cluster.startAll();
             old = token(cluster);
             assertThat(Revision.epochOf(old)).isPositive();
@@ -110,6 +113,7 @@ final class GrowingTokensClusterTest {
                 assertThat(Revision.epochOf(token(cluster))).as("repeated").isEqualTo(Revision.epochOf(restored));
             }
             cluster.stopAll();
+            cluster.shortElections();
             cluster.startAll();
             assertThat(token(cluster)).isGreaterThan(restored);
         }
@@ -135,6 +139,7 @@ final class GrowingTokensClusterTest {
                 assertThat(restored).isGreaterThan(old);
             }
             cluster.stopAll();
+            cluster.shortElections();
             cluster.startAll();
             assertThat(token(cluster)).isGreaterThan(restored);
         }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.WhatnotException;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.core.testing.TestSize;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Planned hand-overs of leadership among three processes, under load. It prints how long clients wait for them. */
 @Tag("slow")
 @Timeout(600)
+@StartsProcesses
 final class HandOverClusterTest {
     private static final ConditionFactory SOON = await().atMost(Duration.ofMinutes(2));
     private static final int ROUNDS = TestSize.of(5, 24);

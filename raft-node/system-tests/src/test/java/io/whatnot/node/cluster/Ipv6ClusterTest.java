@@ -10,6 +10,7 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.StartsProcesses;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes and clients at IPv6 addresses. Skipped on a machine that has no ::1; .ci/run takes a skipped test for a failure. */
 @Timeout(120)
+@StartsProcesses
 final class Ipv6ClusterTest {
     private static final String LOOPBACK = "[::1]";
 

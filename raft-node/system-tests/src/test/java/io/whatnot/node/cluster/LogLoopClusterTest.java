@@ -112,6 +112,7 @@ final class LogLoopClusterTest {
     }
 
     private static void live(TestCluster cluster, ClusterSecret secret) throws Exception {
+        cluster.shortElections();
         cluster.startAll();
         try (NamespaceManager manager =
                 NamespaceManager.builder().tls(Tls.secret(secret.text())).connect(cluster.endpoints())) {

@@ -363,7 +363,10 @@ final class MembershipClusterTest {
     @Test
     void withADeadVoterAndAMajorityThatForgotAnOperatorHasTheRestGoOnAndNothingThatOneRemembersIsLost()
             throws Exception {
-        cluster = TestCluster.startToGrow(folder, 3, 3, 0, false); // on disk nobody forgets
+        cluster = TestCluster.of(folder, 3, 1_000);
+        cluster.logOnDisk(false); // on disk nobody forgets
+        cluster.shortElections();
+        cluster.startAll();
         int survivor = cluster.awaitLeader();
         int dead = followerOf(survivor);
         int forgetful = 3 - survivor - dead;

@@ -135,6 +135,7 @@ final class MixedVersionsClusterTest {
     }
 
     private void awaitFoundedAt(int level) {
+        cluster.awaitLeader();
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> cluster.running().stream()
                         .map(node -> node.engine().state())

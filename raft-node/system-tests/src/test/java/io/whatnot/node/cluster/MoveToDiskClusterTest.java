@@ -38,6 +38,7 @@ final class MoveToDiskClusterTest {
     void nodesOfBothKindsWorkTogetherUntilAllRemember() throws Exception {
         cluster = TestCluster.of(folder, 3);
         cluster.logOnDisk(false);
+        cluster.shortElections();
         cluster.startAll();
         long token;
         try (NamespaceManager client = cluster.connect("client")) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.StartsProcesses;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -14,17 +15,15 @@ import org.junit.jupiter.api.io.TempDir;
 /** What operators read in the logs of real nodes. */
 @Timeout(180)
 @Tag("slow")
+@StartsProcesses
 final class NodeLogClusterTest {
-    /** So long that no leader falls because the machine of the tests is busy. */
-    private static final String PATIENT = "--raft.electionTimeoutMillis=4000";
-
     @TempDir
     @SuppressWarnings("NullAway.Init")
     private Path folder;
 
     @Test
     void aStartARestartAndTheDeathOfALeaderAreToldInPlainWordsAndWithoutWarnings() throws Exception {
-        try (ProcessCluster cluster = ProcessCluster.start(folder, 3, PATIENT, "--raft.log=memory")) {
+        try (ProcessCluster cluster = ProcessCluster.start(folder, 3, "--raft.log=memory")) {
             int leader = cluster.awaitLeader();
             int follower = (leader + 1) % 3;
             try (NamespaceManager client = cluster.connect("client")) {

@@ -2,15 +2,17 @@ package io.whatnot.node.cluster;
 
 import static org.awaitility.Awaitility.await;
 
+import io.whatnot.core.testing.Patience;
+import io.whatnot.core.testing.TestResources;
 import io.whatnot.node.NodeMain;
+import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +23,6 @@ import java.util.stream.Stream;
  * this JVM at the latest, for its standard input does.
  */
 public final class NodeProcess implements AutoCloseable {
-    private static final int EXIT_SECONDS = 20;
     private static final int DESCRIPTORS_USUAL = 4_096;
     /** On a busy machine, a thread with this nice value gets a third as much processor time as others. */
     private static final String LOW_PRIORITY = "5";
@@ -37,16 +38,17 @@ public final class NodeProcess implements AutoCloseable {
 
     /** What runs in the process. */
     public static void main(String[] arguments) throws InterruptedException {
-        Thread parent = new Thread(NodeProcess::endWithParent, "parent-watch");
+        Thread parent = new Thread(NodeProcess::obeyParent, "parent-watch");
         parent.setDaemon(true);
         parent.start();
         NodeMain.main(arguments);
     }
 
-    private static void endWithParent() {
-        try (InputStream in = System.in) {
-            while (in.read() >= 0) {
-                // nobody writes; the end is what is waited for
+    /** A line is the Raft endpoint of this node, and begins the first election. */
+    private static void obeyParent() {
+        try (BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
+            for (String line = in.readLine(); line != null; line = in.readLine()) {
+                FirstElection.begin(line);
             }
         } catch (IOException e) {
             System.err.println("the parent's end is gone: " + e);
@@ -84,6 +86,7 @@ public final class NodeProcess implements AutoCloseable {
     private static NodeProcess launch(
             List<String> prefix, Path log, String program, List<String> flags, List<String> arguments)
             throws IOException {
+        TestResources.requireShareForProcesses();
         List<String> command = new ArrayList<>(prefix);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         // What newer JDKs want to be told, they were told for this JVM.
@@ -149,7 +152,7 @@ public final class NodeProcess implements AutoCloseable {
 
     /** Waits for the process to end by itself; tells the exit code. */
     public int awaitExit() throws InterruptedException {
-        if (!process.waitFor(EXIT_SECONDS, TimeUnit.SECONDS)) {
+        if (!process.waitFor(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)) {
             throw new AssertionError("the process does not end; it printed:\n" + output());
         }
         return process.exitValue();
@@ -158,7 +161,7 @@ public final class NodeProcess implements AutoCloseable {
     /** SIGSTOP; returns when the process stands still. */
     public void pause() throws IOException, InterruptedException {
         signal("STOP");
-        await().atMost(Duration.ofSeconds(5)).until(() -> state() == 'T');
+        await().atMost(Patience.LIMIT).until(() -> state() == 'T');
     }
 
     public long pid() {

@@ -8,6 +8,7 @@ import io.whatnot.client.Tls;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.node.net.PeerChannels;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a process that can't be a node says: which input, which rule, what to do about it; and how it ends. */
 @Timeout(60)
+@StartsProcesses
 final class NodeStartTest {
     private static final int COULD_NOT_START = 1;
     private static final int WRONG_CONFIGURATION = 2;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.StartsProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that was started without any flags for it ends when it runs out of memory, though a library catches the error. */
 @Timeout(180)
+@StartsProcesses
 final class OutOfMemoryTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.Patience;
+import io.whatnot.core.testing.TestResources;
 import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.node.net.PeerChannels;
 import java.io.IOException;
@@ -22,10 +24,16 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A cluster of processes on loopback, to be killed, paused and started again. */
+/**
+ * A cluster of processes on loopback, to be killed, paused and started again. Its election time-out is long unless a
+ * setting says otherwise, but its first election begins at once.
+ */
 public final class ProcessCluster implements AutoCloseable {
     /** A setting that gives each node a port for etcd's clients. */
     public static final String WITH_ETCD = "--listen.etcd";
+
+    /** The product's default, for tests that wait for the election time-out, and for measurements. */
+    public static final String SHORT_ELECTIONS = "--raft.electionTimeoutMillis=1000";
 
     private final Path folder;
     private final List<String> clients = new ArrayList<>();
@@ -73,6 +81,7 @@ public final class ProcessCluster implements AutoCloseable {
             throws IOException {
         ProcessCluster cluster = new ProcessCluster(folder, host, size, flags, List.of(settings));
         Files.createDirectories(folder);
+        TestResources.started(cluster);
         for (int i = 0; i < size; i++) {
             cluster.processes.add(cluster.start(i));
         }
@@ -89,21 +98,23 @@ public final class ProcessCluster implements AutoCloseable {
         String nodes = IntStream.range(0, clients.size())
                 .mapToObj(i -> "n" + (i + 1) + "=" + clients.get(i) + "/" + rafts.get(i))
                 .collect(Collectors.joining(","));
-        boolean setsLog = settings.stream().anyMatch(setting -> setting.startsWith("--raft.log="));
         return Stream.of(
                         List.of(
                                 "--cluster=test",
                                 "--node=n" + (node + 1),
                                 "--data=" + folder.resolve("n" + (node + 1)),
                                 "--nodes=" + nodes),
-                        setsLog
-                                ? List.<String>of()
-                                : List.of("--raft.log=" + (ClusterLog.ON_DISK ? "rocksdb" : "memory")),
+                        unlessSet("--raft.log=", ClusterLog.ON_DISK ? "rocksdb" : "memory"),
+                        unlessSet("--raft.electionTimeoutMillis=", Patience.ELECTION_MILLIS),
                         settings,
                         Arrays.asList(more))
                 .flatMap(List::stream)
                 .map(setting -> setting.equals(WITH_ETCD) ? setting + "=" + etcds.get(node) : setting)
                 .toList();
+    }
+
+    private List<String> unlessSet(String flag, Object value) {
+        return settings.stream().anyMatch(setting -> setting.startsWith(flag)) ? List.of() : List.of(flag + value);
     }
 
     private NodeProcess start(int node, String... more) throws IOException {
@@ -197,6 +208,10 @@ public final class ProcessCluster implements AutoCloseable {
                         int leaders = 0;
                         for (int node : among) {
                             Optional<V1.StatusReply> status = status(node);
+                            if (node == among[0]
+                                    && status.filter(FirstElection::isDue).isPresent()) {
+                                node(node).tell(rafts.get(node));
+                            }
                             String role = status.map(V1.StatusReply::getRole).orElse("silent");
                             if (role.equals("leader")
                                     && status.get().getLeader().getHere()) {
@@ -220,7 +235,7 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Waits until that node has applied all that another has, which rests. */
     void awaitCaughtUp(int node, int with) {
-        await().atMost(Duration.ofSeconds(30)).until(() -> {
+        await().until(() -> {
             Optional<V1.StatusReply> one = status(node);
             Optional<V1.StatusReply> other = status(with);
             return one.isPresent()
@@ -240,5 +255,6 @@ public final class ProcessCluster implements AutoCloseable {
     public void close() {
         wire.close();
         processes.forEach(NodeProcess::close);
+        TestResources.closed(this);
     }
 }

@@ -14,6 +14,7 @@ import io.whatnot.client.SubtreeDigest;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.StartsProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The SDK's recipes go on when the node that leads the cluster dies. */
 @Timeout(120)
 @Tag("slow")
+@StartsProcesses
 final class RecipesClusterTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 

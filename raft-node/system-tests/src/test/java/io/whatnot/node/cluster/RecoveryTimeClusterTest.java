@@ -50,6 +50,7 @@ final class RecoveryTimeClusterTest {
     /** Restarts all nodes, and returns the time that the recovery has left. */
     private static long restart(TestCluster cluster) throws Exception {
         cluster.stopAll();
+        cluster.shortElections();
         cluster.startAll();
         return cluster.node(cluster.awaitLeader()).status().getRecoveryLeftMillis();
     }

@@ -13,6 +13,7 @@ import io.whatnot.client.Tls;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.FreePorts;
 import io.whatnot.core.testing.MemoryRecord;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.TrialAuthority;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An application server loads an application in a class loader of its own, and later drops it. */
 @Tag("slow")
+@StartsProcesses
 class RedeployTest {
     @Test
     void aClosedClientLeavesNothing(@TempDir Path folder) throws Exception {

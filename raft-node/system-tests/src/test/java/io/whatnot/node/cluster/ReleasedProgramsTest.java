@@ -6,6 +6,7 @@ import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.FeatureLevel;
+import io.whatnot.core.testing.StartsProcesses;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * what the release's own client printed with the release's own node; see {@link ReleaseRecorder}.
  */
 @Tag("releases")
+@StartsProcesses
 final class ReleasedProgramsTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")

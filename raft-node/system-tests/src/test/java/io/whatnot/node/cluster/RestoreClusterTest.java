@@ -8,6 +8,7 @@ import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Put;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.StartsProcesses;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A backup and its restore on three nodes, of which one is killed. */
 @Timeout(180)
 @Tag("slow")
+@StartsProcesses
 final class RestoreClusterTest {
     private static final int ELEMENTS = 5_000;
 

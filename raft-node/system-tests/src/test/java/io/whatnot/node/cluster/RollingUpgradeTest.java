@@ -10,6 +10,7 @@ import io.whatnot.client.Put;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Value;
+import io.whatnot.core.testing.StartsProcesses;
 import java.nio.file.Path;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three processes go from the jars of the latest release to today's jars, one by one and under load. */
 @Tag("releases")
 @Timeout(900)
+@StartsProcesses
 final class RollingUpgradeTest {
     private final ScheduledExecutorService background = Executors.newSingleThreadScheduledExecutor();
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.whatnot.client.ClusterSemaphore;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.WhatnotException;
+import io.whatnot.core.testing.StartsProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A semaphore of three nodes, one of which dies, and what the others wrote down of its queue. */
 @Timeout(120)
 @Tag("slow")
+@StartsProcesses
 final class SemaphoreClusterTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")

@@ -10,6 +10,7 @@ import io.whatnot.client.Put;
 import io.whatnot.client.SubtreeCache;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.core.testing.proxy.FaultyProxy;
 import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.node.net.PeerChannels;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A NAT forgets all connections and notifies nobody. New connections work. */
 @Tag("slow")
+@StartsProcesses
 class SilentConnectionsClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -39,7 +41,7 @@ class SilentConnectionsClusterTest {
 
     private TestCluster start(Path folder, int size) throws IOException {
         TestCluster cluster = TestCluster.of(folder, size);
-        cluster.electionTimeout(1_000);
+        cluster.shortElections();
         cluster.behind(proxy);
         cluster.startAll();
         return cluster;

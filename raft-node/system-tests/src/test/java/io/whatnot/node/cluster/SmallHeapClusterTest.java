@@ -12,6 +12,7 @@ import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.testing.StartsProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes with a heap of 300 MB and default settings, filled with values. */
 @Timeout(180)
 @Tag("slow")
+@StartsProcesses
 final class SmallHeapClusterTest {
     private static final byte[] VALUE = new byte[20_000];
     private static final int TOGETHER = 100;

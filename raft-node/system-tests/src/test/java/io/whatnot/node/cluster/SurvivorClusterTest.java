@@ -16,6 +16,7 @@ import io.whatnot.core.model.Permission;
 import io.whatnot.core.model.Right;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.core.wire.TrialAuthority;
 import io.whatnot.node.config.NodeConfig;
 import io.whatnot.node.members.fixed.recovery.UnsafeRecoveryTool;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Two of three nodes are lost: a backup without a leader, the forced quorum, and the way back to three nodes. */
 @Tag("slow")
 @Timeout(600)
+@StartsProcesses
 final class SurvivorClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration BRIEF = Duration.ofSeconds(5);
@@ -128,7 +130,7 @@ final class SurvivorClusterTest {
         UnsafeRecoveryTool.run("test", cluster.raft(0), List.of("n2", "n3"), NodeTransport.PLAIN_TEXT);
         cluster.stop(0);
 
-        cluster.electionTimeout(500);
+        cluster.shortElections();
         cluster.start(0);
 
         checkLeadsNewEpochWithData(0);
@@ -180,12 +182,14 @@ final class SurvivorClusterTest {
         Path password = Files.writeString(folder.resolve("password"), "the first password\n");
         cluster = TestCluster.at(folder, 3, FreePorts.endpoints(10));
         cluster.logOnDisk(onDisk);
+        cluster.shortElections();
         cluster.tls(new NodeConfig.Tls(
                 folder.resolve("node.pem"), folder.resolve("node.key"), folder.resolve("ca.pem"), false));
         cluster.access(new NodeConfig.Access(List.of("ada"), password, null, null));
         for (int node = 0; node < 3; node++) {
             cluster.start(node);
         }
+        cluster.awaitLeader();
     }
 
     /** Returns the highest token so far. */

@@ -6,6 +6,8 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.state.image.ImageWriter;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.Patience;
+import io.whatnot.core.testing.TestResources;
 import io.whatnot.core.testing.proxy.FaultyProxy;
 import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.node.WhatnotNode;
@@ -31,7 +33,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster of nodes in this JVM, with real JRaft and gRPC between them. */
+/**
+ * A cluster of nodes in this JVM, with real JRaft and gRPC between them. Its election time-out is long, but {@link
+ * #awaitLeader} begins its first election at once.
+ */
 final class TestCluster implements AutoCloseable {
     /** After so many entries the nodes compare their states. */
     static final int DIGEST_ENTRIES = 100;
@@ -46,7 +51,8 @@ final class TestCluster implements AutoCloseable {
     private boolean logOnDisk = ClusterLog.ON_DISK;
 
     private boolean fresh;
-    private int electionMillis = 500;
+    private int electionMillis = Patience.ELECTION_MILLIS;
+    private int firstLeader;
     private UnaryOperator<String> listening = UnaryOperator.identity();
     private NodeConfig.@Nullable Tls tls;
     private @Nullable ClusterSecret secret;
@@ -142,11 +148,13 @@ final class TestCluster implements AutoCloseable {
 
     /** Starts a node that is as older software is, which supports feature levels up to that one. */
     void start(int node, int levelMax) throws IOException {
+        TestResources.started(this);
         nodes[node] = WhatnotNode.start(config(node), fatal.get(node)::add, levelMax);
     }
 
     /** Starts a node as one that joins, whatever it was before. */
     void startJoining(int node) throws IOException {
+        TestResources.started(this);
         nodes[node] = WhatnotNode.start(config(node, true), fatal.get(node)::add);
     }
 
@@ -240,9 +248,19 @@ final class TestCluster implements AutoCloseable {
         etcd = List.copyOf(addresses);
     }
 
-    /** The election timeout of nodes that are started from now on. A leader sends ten heartbeats in that time. */
+    /** The election timeout of nodes that are started from now on. A leader sends five heartbeats in that time. */
     void electionTimeout(int millis) {
         electionMillis = millis;
+    }
+
+    /** For tests that wait for the election time-out: after a restart, or without a majority. */
+    void shortElections() {
+        electionTimeout(1_000);
+    }
+
+    /** The node that stands in the first election. */
+    void firstLeader(int node) {
+        firstLeader = node;
     }
 
     /** Stops a node in good order; its memory is gone if its log is not on disk, its metadata is not. */
@@ -306,7 +324,11 @@ final class TestCluster implements AutoCloseable {
     /** The node that leads, once one does and all the others that run follow it. */
     int awaitLeader() {
         int[] leader = new int[1];
-        await().atMost(Duration.ofSeconds(20)).until(() -> {
+        await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(25)).until(() -> {
+            WhatnotNode candidate = nodes[firstLeader];
+            if (candidate != null && FirstElection.isDue(candidate.status())) {
+                FirstElection.begin(raft(firstLeader));
+            }
             List<String> roles =
                     running().stream().map(node -> node.status().getRole()).toList();
             for (int i = 0; i < nodes.length; i++) {
@@ -327,7 +349,7 @@ final class TestCluster implements AutoCloseable {
 
     /** Waits until all nodes that run have applied the same, and shows that they have the same state, to the byte. */
     void awaitSameState() {
-        await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             List<byte[]> images =
                     running().stream().map(node -> image(node)).distinct().toList();
             for (byte[] image : images) {
@@ -340,10 +362,8 @@ final class TestCluster implements AutoCloseable {
 
     /** Waits until all nodes that run know a namespace. */
     void awaitNamespace(String namespace) {
-        await().atMost(Duration.ofSeconds(20))
-                .until(() -> running().stream()
-                        .allMatch(node ->
-                                node.engine().state().elements().namespaces().contains(namespace)));
+        await().until(() -> running().stream()
+                .allMatch(node -> node.engine().state().elements().namespaces().contains(namespace)));
     }
 
     private static byte[] image(WhatnotNode node) {
@@ -359,6 +379,7 @@ final class TestCluster implements AutoCloseable {
     @Override
     public void close() {
         stopAll();
+        TestResources.closed(this);
     }
 
     void stopAll() {

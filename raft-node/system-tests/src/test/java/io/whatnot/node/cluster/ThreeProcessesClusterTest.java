@@ -19,6 +19,7 @@ import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.testing.StartsProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes as processes, which are killed, paused, stopped and started again. */
 @Timeout(120)
+@StartsProcesses
 final class ThreeProcessesClusterTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")
@@ -136,7 +138,7 @@ final class ThreeProcessesClusterTest {
     @Test
     @Tag("slow")
     void aLeaderThatWasPausedReadsNothingStaleAndAcknowledgesNothingOfItsOwn() throws Exception {
-        cluster = ProcessCluster.start(folder, 3);
+        cluster = ProcessCluster.start(folder, 3, ProcessCluster.SHORT_ELECTIONS);
         int deposed = cluster.awaitLeader();
         int[] others = IntStream.range(0, 3).filter(i -> i != deposed).toArray();
         try (NamespaceManager stuck = NamespaceManager.builder()
@@ -306,7 +308,7 @@ final class ThreeProcessesClusterTest {
     @Test
     @Tag("slow")
     void whenAMajorityForgetsWhatTheSurvivorHasIsKeptUnderANewEpoch() throws Exception {
-        cluster = ProcessCluster.start(folder, 3, "--raft.log=memory");
+        cluster = ProcessCluster.start(folder, 3, ProcessCluster.SHORT_ELECTIONS, "--raft.log=memory");
         int survivor = cluster.awaitLeader();
         int one = (survivor + 1) % 3;
         int two = (survivor + 2) % 3;
@@ -363,7 +365,7 @@ final class ThreeProcessesClusterTest {
     @Timeout(3_600)
     @Tag("slow")
     void whoWasPausedDoesNotWinByTheVoteOfOneThatForgotAndALossIsTold() throws Exception {
-        cluster = ProcessCluster.start(folder, 3, "--raft.log=memory");
+        cluster = ProcessCluster.start(folder, 3, ProcessCluster.SHORT_ELECTIONS, "--raft.log=memory");
         int runs = Integer.getInteger("amnesia.runs", 1);
         for (int run = 1; run <= runs; run++) {
             int leader = cluster.awaitLeader();

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.core.wire.Endpoints;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Speaks HTTP/2 (RFC 9113) by hand, because a gRPC client never gives its server a window of 0 bytes. */
 @Timeout(180)
+@StartsProcesses
 final class UnreadAnswersLogClusterTest {
     private static final int DATA = 0;
     private static final int HEADERS = 1;

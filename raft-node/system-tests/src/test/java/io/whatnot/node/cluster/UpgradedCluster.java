@@ -45,8 +45,11 @@ final class UpgradedCluster implements AutoCloseable {
     /** Returns when the cluster is at the newest feature level of the release. */
     static UpgradedCluster start(Path folder, Release release, String log) throws IOException {
         long level = StateReport.number(Files.readAllLines(release.recorded("memory.report")), "level");
-        List<String> settings = new ArrayList<>(
-                List.of("--raft.log=" + log, "--raft.digestEntries=100", "--raft.snapshotEntries=" + SNAPSHOT_ENTRIES));
+        List<String> settings = new ArrayList<>(List.of(
+                ProcessCluster.SHORT_ELECTIONS,
+                "--raft.log=" + log,
+                "--raft.digestEntries=100",
+                "--raft.snapshotEntries=" + SNAPSHOT_ENTRIES));
         if (release.hasLevelTwelve()) {
             settings.add(ProcessCluster.WITH_ETCD);
         }

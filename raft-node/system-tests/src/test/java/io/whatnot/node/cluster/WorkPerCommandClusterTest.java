@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.testing.StartsProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("benchmark")
 @Timeout(300)
+@StartsProcesses
 final class WorkPerCommandClusterTest {
     private static final int WORKERS = 64;
     private static final long COMMANDS = 50_000;
@@ -31,7 +33,7 @@ final class WorkPerCommandClusterTest {
 
     @Test
     void manyCommandsShareAnEntryAndFewWakeAThread(@TempDir Path folder) throws Exception {
-        try (ProcessCluster cluster = ProcessCluster.start(folder, 3)) {
+        try (ProcessCluster cluster = ProcessCluster.start(folder, 3, ProcessCluster.SHORT_ELECTIONS)) {
             int leader = cluster.awaitLeader();
             try (NamespaceManager client = cluster.connect("workers")) {
                 Namespace namespace = client.namespace("shop");

@@ -9,6 +9,7 @@ import io.whatnot.client.Peers;
 import io.whatnot.client.internal.peers.JdbcDirectory;
 import io.whatnot.core.platform.Platform;
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.node.cluster.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** An instance is killed, and the next starts on the same machine. Without a proof, it would wait for ten minutes. */
 @Tag("slow")
+@StartsProcesses
 final class KilledInstanceTest extends Directories {
     /** Prints the record when it has a lock. Its arguments are the URL, the table and its endpoint. */
     public static void main(String[] arguments) throws Exception {

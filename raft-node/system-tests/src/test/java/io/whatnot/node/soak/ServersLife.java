@@ -31,6 +31,7 @@ final class ServersLife implements Life {
                 folder,
                 SERVERS,
                 flags,
+                ProcessCluster.SHORT_ELECTIONS,
                 ProcessCluster.WITH_ETCD,
                 "--raft.snapshotEntries=" + Application.SNAPSHOT_ENTRIES);
     }

@@ -2,6 +2,7 @@ package io.whatnot.node.members.elastic.seat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.core.testing.StartsProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@StartsProcesses
 class RoomGaugeTest {
     private static final long GIB = 1 << 30;
 

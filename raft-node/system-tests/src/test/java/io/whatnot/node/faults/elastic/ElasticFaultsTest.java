@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whatnot.core.platform.Platform;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.node.faults.FaultRun;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The parts of {@code scripts/faults --elastic}, and that a run can fail. */
 @Timeout(1_200)
+@StartsProcesses
 final class ElasticFaultsTest {
     @Test
     @Tag("thorough")

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.whatnot.core.testing.FreePorts;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.node.cluster.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three applications whose instances are the cluster. Their sessions last for ten minutes, so none expires here. */
 @Tag("slow")
 @Timeout(400)
+@StartsProcesses
 final class GuestProcessesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(150);
 

@@ -3,6 +3,7 @@ package io.whatnot.node.faults.servers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.node.faults.FaultRun;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A short run of what {@code scripts/faults} does for as long as one likes. */
 @Timeout(900)
+@StartsProcesses
 final class FaultsTest {
     @Test
     @Tag("faults")

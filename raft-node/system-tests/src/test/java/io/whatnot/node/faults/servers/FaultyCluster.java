@@ -3,6 +3,7 @@ package io.whatnot.node.faults.servers;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.testing.TestResources;
 import io.whatnot.core.wire.GrpcWire;
 import io.whatnot.node.cluster.NodeProcess;
 import io.whatnot.node.faults.clients.Certificates;
@@ -66,6 +67,7 @@ final class FaultyCluster implements AutoCloseable {
             throws IOException {
         FaultyCluster cluster = new FaultyCluster(network, folder, kept, servesEtcd);
         Files.createDirectories(folder);
+        TestResources.started(cluster);
         for (int node = 0; node < network.nodes(); node++) {
             cluster.processes.add(cluster.launch(node));
         }
@@ -375,5 +377,6 @@ final class FaultyCluster implements AutoCloseable {
     public void close() {
         processes.forEach(NodeProcess::close);
         wire.close();
+        TestResources.closed(this);
     }
 }
