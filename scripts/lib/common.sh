@@ -47,10 +47,10 @@ build() {
 }
 
 # maven_without_compiling ARGUMENT...: runs Maven on a checkout that is built and up to date. It leaves the jars and the saved class paths alone,
-# so other scripts can use them meanwhile.
+# so other scripts can use them meanwhile. Each run has its own folder for Surefire, which deletes it at the end.
 maven_without_compiling() {
   (cd "$root" && ./mvnw -B -ntp -Denforcer.skip -Dprotobuf.skip -Dmaven.main.skip -Dmaven.resources.skip -Dmdep.skip \
-    -Dmaven.compiler.useIncrementalCompilation=false "$@")
+    -Dmaven.compiler.useIncrementalCompilation=false "-DtempDir=surefire-$$" "$@")
 }
 
 # alone COMMAND...: waits until no other build runs in this folder, and runs the command. Two builds at the same time would break each other.
@@ -80,11 +80,12 @@ build_programs() {
 
 # test_nodes MAVEN_OPTION...: runs the selected system tests, whatever their tags. Fails if the options select none.
 test_nodes() {
-  local log=$root/target/test-nodes.log
+  local log=$root/target/test-nodes-$$.log
   is_there || alone build_programs
   mkdir -p "$root/target"
   maven_without_compiling -pl raft-node/system-tests -am -Dtests.excluded=none -Dsurefire.failIfNoSpecifiedTests=false "$@" test | tee "$log"
   grep -q 'Tests run: [1-9]' "$log" || die "No test matches these options: $*"
+  rm "$log"
 }
 
 # Builds the programs if they are missing or out of date. With WHATNOT_CLASS_PATH it builds nothing, and uses the programs there.
@@ -99,6 +100,16 @@ ensure_built() {
 # The same for the tests that scripts run.
 ensure_tests_built() {
   is_packaged core client-sdk || is_built tests-built core client-sdk || alone build tests-built -pl client-sdk -am package
+}
+
+# The same for whatnot-all.
+ensure_all_in_one_built() {
+  is_all_in_one_built || alone build all-built -pl raft-node/all -am package
+}
+
+is_all_in_one_built() {
+  local jars=("$root"/raft-node/all/target/whatnot-all-*.jar)
+  is_built "..${jars[0]#"$root"}" core raft-node client-sdk
 }
 
 # The same for the tests of nodes and of whole clusters.

@@ -6,14 +6,13 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.TextFormat;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.testing.StartsProcesses;
 import io.whatnot.node.raft.v1.ElasticMessages.StoredRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import org.awaitility.core.ConditionFactory;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("releases")
 @Timeout(1_200)
 @SuppressWarnings("NullAway.Init")
+@StartsProcesses
 final class ElasticUpgradeTest {
     private static final ConditionFactory SOON =
             await().atMost(Duration.ofMinutes(3)).pollInSameThread();
@@ -42,7 +42,6 @@ final class ElasticUpgradeTest {
 
     private final List<ServiceProcess> running = new ArrayList<>();
     private final StringBuilder values = new StringBuilder();
-    private final Set<ServiceProcess> older = new HashSet<>();
     private final Jars released = Release.latest().jars();
     private Launcher launcher;
     private Path classes;
@@ -142,9 +141,6 @@ final class ElasticUpgradeTest {
     private ServiceProcess launch(Jars jars) throws IOException {
         ServiceProcess instance = launcher.launch(jars, SESSION_TTL);
         running.add(instance);
-        if (jars.equals(released)) {
-            older.add(instance);
-        }
         return instance;
     }
 
@@ -195,11 +191,7 @@ final class ElasticUpgradeTest {
             }
             token = next;
         }
-        loadsAfterAWriteOfEach();
-        if (running.stream()
-                .noneMatch(older::contains)) { // beside the earlier release, a write drops more than its row
-            SOON.until(() -> loadsAfterAWriteOfEach().stream().allMatch(loads -> loads == running.size()));
-        }
+        SOON.until(() -> loadsAfterAWriteOfEach().stream().allMatch(loads -> loads == running.size()));
     }
 
     /** Before the writes, each instance has all rows in its cache. */

@@ -16,6 +16,9 @@ record Jars(String name, Path checkout) {
     /** The compiled tests. They provide the main class of a child process, and no class of the product. */
     static final Path TEST_CLASSES = Path.of("target/test-classes").toAbsolutePath();
 
+    /** With these beside it, nobody would notice that whatnot-all lacks a class. */
+    private static final String IN_ALL_IN_ONE = "classes|(whatnot|netty|grpc|protobuf|guava|caffeine|jackson)-.*";
+
     /** The flags with which {@link NodeProcess} runs this version. Of two class paths, Java uses the last. */
     List<String> nodeFlags() {
         return List.of("-cp", classPath("raft-node") + File.pathSeparator + TEST_CLASSES);
@@ -35,6 +38,27 @@ record Jars(String name, Path checkout) {
                 jarsIn("client-sdk/cache/target"),
                 library("caffeine"),
                 library("h2database"));
+    }
+
+    /** The jar of whatnot-all. */
+    Path allInOne() {
+        return Stream.of(jarsIn("raft-node/all/target").split(File.pathSeparator, -1))
+                .map(Path::of)
+                .filter(jar -> jar.getFileName().toString().startsWith("whatnot-all-"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** What an application with that jar and Hibernate has. The other libraries are always today's. */
+    String allInOneClassPath() throws IOException {
+        String ofHibernateTests =
+                Files.readString(TODAY.checkout.resolve("client-sdk/hibernate/target/test-class-path"));
+        return Stream.concat(
+                        Stream.of(allInOne().toString()),
+                        Stream.of(ofHibernateTests.split(File.pathSeparator, -1))
+                                .filter(jar ->
+                                        !Path.of(jar).getFileName().toString().matches(IN_ALL_IN_ONE)))
+                .collect(Collectors.joining(File.pathSeparator));
     }
 
     private static String library(String name) {

@@ -65,6 +65,15 @@ record Release(String commit) {
         return fromLevelThirteen().contains(this);
     }
 
+    /** The releases that have whatnot-all, topics, the subscriptions and marks of caches, and the nonces of peers. */
+    static List<Release> withAllInOne() {
+        return all().stream().skip(4).toList();
+    }
+
+    boolean hasAllInOne() {
+        return withAllInOne().contains(this);
+    }
+
     /** The releases whose jars this run uses: the latest, or all with {@code -Dreleases=all}. */
     static List<Release> built() {
         return "all".equals(System.getProperty("releases")) ? all() : List.of(latest());

@@ -80,18 +80,21 @@ final class ReleaseRecorder {
         keep(data, recorded.resolve(log));
     }
 
-    /** Keys, cached leases and the notes of a cache, each in the snapshot and in the log. */
+    /** Keys, cached leases and the elements of a cache, each in the snapshot and in the log. */
     private void recordKeysAndCaches(Path service) throws Exception {
         Path data = work.resolve("keys");
         StoredNode node = StoredNode.withKeys(data);
         try (NodeProcess process = start(node);
                 EtcdCaller etcd = node.etcdCaller();
-                ServiceProcess caching =
-                        ServiceProcess.client(release.jars(), service, node.endpoint(), work, SampleData.SESSION_TTL);
+                ServiceProcess caching = startCachingClient(service, node);
                 NamespaceManager client = SampleData.client(null).connect(node.endpoint())) {
             SampleKeys keys = new SampleKeys(etcd);
             await().atMost(Duration.ofMinutes(2)).ignoreExceptions().untilAsserted(keys::compact);
             keys.store("/in-snapshot/");
+            if (release.hasAllInOne()) {
+                caching.ask("invalidate 0");
+                publish(caching, client);
+            }
             caching.ask("write 0 first");
             caching.ask("read 3");
             while (client.nodes().get(0).appliedIndex() < SampleData.SNAPSHOT_ENTRIES) {
@@ -102,6 +105,13 @@ final class ReleaseRecorder {
             caching.ask("write 1 second");
             caching.ask("count");
             keys.store("in-log/");
+            if (release.hasAllInOne()) {
+                publish(caching, client);
+                caching.ask("invalidate 1");
+                caching.ask("create");
+                caching.ask("add 1 code");
+                caching.ask("raise-and-stall 1"); // leaves a mark
+            }
 
             List<String> backup = UserPrograms.java(
                     release.jars().clientClassPath(),
@@ -116,6 +126,21 @@ final class ReleaseRecorder {
             assertThat(process.terminate()).isZero();
         }
         keep(data, recorded.resolve("keys"));
+    }
+
+    private ServiceProcess startCachingClient(Path service, StoredNode node) throws IOException {
+        if (!release.hasAllInOne()) {
+            return ServiceProcess.client(release.jars(), service, node.endpoint(), work, SampleData.SESSION_TTL);
+        }
+        Path classes = new UserPrograms(release, work).compileAllInOneService();
+        return ServiceProcess.allInOneClient(release.jars(), classes, node.endpoint(), work, SampleData.SESSION_TTL);
+    }
+
+    /** Waits until the message has expired, so that the report does not depend on the time. The log keeps it. */
+    private static void publish(ServiceProcess publisher, NamespaceManager client) throws IOException {
+        publisher.ask("publish message");
+        await().atMost(Duration.ofMinutes(2))
+                .until(() -> client.namespace("shop").get("/news/topic-message").isEmpty());
     }
 
     /** The record that a crashed instance leaves. Its tokens are far ahead of the clock, so only the record knows them. */

@@ -19,32 +19,59 @@ final class ServiceProcess implements AutoCloseable {
     private final NodeProcess process;
     private int asked;
 
-    private ServiceProcess(Jars jars, Path classes, String mode, String endpoint, Path folder, Duration sessionTtl)
+    /** A main class of the service, and what it runs with. */
+    private record Program(Jars jars, String name, String classPath) {
+        static Program of(Jars jars, String name, Path classes) {
+            return new Program(jars, name, jars.serviceClassPath() + File.pathSeparator + classes);
+        }
+
+        static Program allInOne(Jars jars, Path classes) throws IOException {
+            return new Program(jars, "AllInOneService", jars.allInOneClassPath() + File.pathSeparator + classes);
+        }
+    }
+
+    private ServiceProcess(Program program, String mode, String endpoint, Path folder, Duration sessionTtl)
             throws IOException {
-        this.jars = jars;
+        this.jars = program.jars;
         this.endpoint = endpoint;
         this.process = NodeProcess.start(
                 Files.createTempFile(folder, "service-", ".log"),
-                "io.whatnot.samples.demo." + (mode.startsWith("jdbc:") ? "DatabaseService" : "Service"),
-                List.of("-cp", jars.serviceClassPath() + File.pathSeparator + classes),
+                "io.whatnot.samples.demo." + program.name,
+                // Its lock file there proves its death to later processes.
+                List.of("-cp", program.classPath, "-Djava.io.tmpdir=" + folder),
                 List.of(mode, endpoint, folder.toString(), Long.toString(sessionTtl.toSeconds())));
     }
 
     /** Starts an elastic instance. All instances with this folder are one cluster. */
     static ServiceProcess elastic(Jars jars, Path classes, Path folder, Duration sessionTtl) throws IOException {
-        return new ServiceProcess(jars, classes, "elastic", FreePorts.pairs(1).get(0), folder, sessionTtl);
+        return new ServiceProcess(Program.of(jars, "Service", classes), "elastic", freeEndpoint(), folder, sessionTtl);
     }
 
     /** Starts an elastic instance whose peers are in this database. */
     static ServiceProcess withDatabase(
             Jars jars, Path classes, PeersDatabase database, Path folder, Duration sessionTtl) throws IOException {
         return new ServiceProcess(
-                jars, classes, database.url(), FreePorts.pairs(1).get(0), folder, sessionTtl);
+                Program.of(jars, "DatabaseService", classes), database.url(), freeEndpoint(), folder, sessionTtl);
+    }
+
+    /** The same with whatnot-all and Hibernate. */
+    static ServiceProcess allInOne(Jars jars, Path classes, PeersDatabase database, Path folder, Duration sessionTtl)
+            throws IOException {
+        return new ServiceProcess(Program.allInOne(jars, classes), database.url(), freeEndpoint(), folder, sessionTtl);
     }
 
     static ServiceProcess client(Jars jars, Path classes, String node, Path folder, Duration sessionTtl)
             throws IOException {
-        return new ServiceProcess(jars, classes, "client", node, folder, sessionTtl);
+        return new ServiceProcess(Program.of(jars, "Service", classes), "client", node, folder, sessionTtl);
+    }
+
+    static ServiceProcess allInOneClient(Jars jars, Path classes, String node, Path folder, Duration sessionTtl)
+            throws IOException {
+        return new ServiceProcess(Program.allInOne(jars, classes), "client", node, folder, sessionTtl);
+    }
+
+    private static String freeEndpoint() throws IOException {
+        return FreePorts.pairs(1).get(0);
     }
 
     /** Sends a command, and returns the words of its answer. */

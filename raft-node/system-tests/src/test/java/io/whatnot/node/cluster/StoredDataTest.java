@@ -3,11 +3,15 @@ package io.whatnot.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.whatnot.cache.CoherentCache;
 import io.whatnot.client.Credentials;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.NodeStatus;
 import io.whatnot.client.Peers;
 import io.whatnot.client.Tls;
+import io.whatnot.core.model.AbsolutePath;
+import io.whatnot.core.model.CacheKeys;
+import io.whatnot.core.model.CachePaths;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.image.ImageReader;
@@ -19,9 +23,11 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -192,6 +198,40 @@ final class StoredDataTest {
                     withoutTermAndSettings(StateReport.withKeys(client, new SampleKeys(etcd))),
                     withoutTermAndSettings(then));
         }
+    }
+
+    /** The test above opens these elements. This one checks that they mean the same to today's code. */
+    @ParameterizedTest
+    @MethodSource("io.whatnot.node.cluster.Release#withAllInOne")
+    void theSubscriptionsHashesAndMarksOfCachesKeepTheirMeaning(Release release) throws Exception {
+        List<String> then = Files.readAllLines(release.recorded("keys.report"));
+        assertThat(then).anyMatch(line -> line.contains("label=" + CachePaths.subscriberLabel(2_500)));
+        assertThat(then).anyMatch(line -> line.startsWith("element shop:/news "));
+        byte[] mark = valueIn(then, CachePaths.of("shop", "/hibernate").resolve(CachePaths.MARKS));
+        assertThat(CacheKeys.decode(ByteBuffer.wrap(mark)).encode())
+                .isEqualTo(mark)
+                .isNotEqualTo(CacheKeys.ALL.encode());
+
+        AbsolutePath writers = CachePaths.of("shop", "/rows").resolve(CachePaths.WRITERS);
+        try (NamespaceManager client = NamespaceManager.local()) {
+            CoherentCache<Integer, String> cache =
+                    CoherentCache.in(client.namespace("shop"), "/rows").build();
+            try (CoherentCache.Change change = cache.announceChange()) {
+                change.known().get();
+                cache.invalidate(1);
+
+                assertThat(valueIn(StateReport.of(client, false), writers)).isEqualTo(valueIn(then, writers));
+            }
+        }
+    }
+
+    /** The value of the only child that a report has below that path. */
+    private static byte[] valueIn(List<String> report, AbsolutePath parent) {
+        List<String> children = StateReport.only(report, "element", "ephemeral").stream()
+                .filter(line -> line.contains(" shop:" + parent + "/"))
+                .toList();
+        assertThat(children).hasSize(1);
+        return HexFormat.of().parseHex(children.get(0).replaceAll(".* value=(\\w+) .*", "$1"));
     }
 
     @ParameterizedTest

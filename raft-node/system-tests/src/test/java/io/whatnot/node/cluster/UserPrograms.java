@@ -38,14 +38,24 @@ final class UserPrograms {
 
     /** Compiles the service against its release, with that release's sample of a platform. */
     Path compileService() throws IOException {
-        Jars jars = release.jars();
-        Path peers =
-                jars.checkout().resolve("client-sdk/samples/src/main/java/io/whatnot/samples/demo/FolderPeers.java");
-        List<Path> sources = new ArrayList<>(List.of(Release.RESOURCES.resolve("Service.java"), peers));
+        List<Path> sources = sourcesOfService();
         if (release.hasLevelThirteen()) {
             sources.add(Release.RESOURCES.resolve("DatabaseService.java"));
         }
-        return compile(jars, jars.serviceClassPath(), sources);
+        return compile(release.jars(), release.jars().serviceClassPath(), sources);
+    }
+
+    /** The same for the service with whatnot-all. */
+    Path compileAllInOneService() throws IOException {
+        List<Path> sources = sourcesOfService();
+        sources.add(Release.RESOURCES.resolve("AllInOneService.java"));
+        return compile(release.jars(), release.jars().allInOneClassPath(), sources);
+    }
+
+    private List<Path> sourcesOfService() {
+        Path samples = release.jars().checkout().resolve("client-sdk/samples/src/main/java/io/whatnot/samples");
+        return new ArrayList<>(
+                List.of(Release.RESOURCES.resolve("Service.java"), samples.resolve("demo/FolderPeers.java")));
     }
 
     private Path compile(Jars jars, String classPath, List<Path> sources) throws IOException {
