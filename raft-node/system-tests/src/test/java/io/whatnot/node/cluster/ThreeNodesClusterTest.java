@@ -20,6 +20,7 @@ import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.state.commands.NamespaceStateMachine;
+import io.whatnot.core.testing.Patience;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -182,6 +183,8 @@ final class ThreeNodesClusterTest {
                 for (CompletableFuture<?> put : puts) {
                     put.get(20, TimeUnit.SECONDS);
                 }
+                // A node can't take over for so long after its start. The next round needs one that can.
+                TimeUnit.MILLISECONDS.sleep(round == 0 ? 0 : Patience.ELECTION_MILLIS);
                 cluster.start(leader);
             }
         }
