@@ -35,6 +35,7 @@ public final class CacheOptions {
     volatile WaitLimit waitLimit = new WaitLimit(PREFIX + "waiting_max");
     boolean hasOwnWaitLimit;
     Duration readerTimeout = Duration.ofMillis(2_500);
+    Duration replicaLag = Duration.ZERO;
 
     private final Map<String, Long> sizes = new HashMap<>();
     private final Map<String, Duration> expiries = new HashMap<>();
@@ -89,6 +90,12 @@ public final class CacheOptions {
                     throw new IllegalArgumentException("\"" + text + "\" is not from 500ms to 20s");
                 }
             }
+            case "replica_lag" -> {
+                replicaLag = duration(value);
+                if (replicaLag.compareTo(Duration.ofHours(1)) > 0) {
+                    throw new IllegalArgumentException("\"" + text + "\" is not from 0s to 1h");
+                }
+            }
             case "waiting_max" -> {
                 waitLimit.waitingMax(count(text));
                 hasOwnWaitLimit = true;
@@ -96,7 +103,7 @@ public final class CacheOptions {
             default ->
                 throw new IllegalArgumentException(
                         "there is no such setting. After " + PREFIX
-                                + " may follow namespace, reader_timeout, waiting_max, maximum_size and expire_after_write, the last two also after regions.NAME");
+                                + " may follow namespace, reader_timeout, replica_lag, waiting_max, maximum_size and expire_after_write, the last two also after regions.NAME");
         }
     }
 

@@ -51,6 +51,8 @@ public abstract class LocalRegion implements Region, ExtendedStatisticsSupport, 
         Entry<Object> entry = storesNothing ? null : context.cluster.coherence.beginLoad(hash, new long[] {role});
         return entry != null
                 && context.sees(entry, role, hash)
+                && entry.isUnwrittenSince(
+                        context.getCachingTimestamp() - factory.options().replicaLag.toNanos())
                 && context.offer(role, () -> {
                     if (!entry.isOutdated()) {
                         values.put(key, new Stored(entry.fill(value), hash));
