@@ -94,7 +94,7 @@
     <tests.heap></tests.heap>
     <!-- JUnit tags; docs/testing.md says what runs these tests. -->
     <tests.excluded>slow,database,faults,releases,thorough,benchmark</tests.excluded>
-    <!-- A small module needs only one JVM for its test classes. A large one has 1C: one for each core. -->
+    <!-- A small module needs only one JVM for its test classes. A large one has one or more for each core, and TestBudget limits them. -->
     <tests.jvms>1</tests.jvms>
     <!-- Slow classes should start early, so that short ones fill the gaps at the end. -->
     <tests.order>alphabetical</tests.order>

@@ -12,7 +12,7 @@
 
   <properties>
     <module.name>io.whatnot.client</module.name>
-    <tests.jvms>1C</tests.jvms>
+    <tests.jvms>1.5C</tests.jvms>
     <tests.order>reversealphabetical</tests.order>
   </properties>
 

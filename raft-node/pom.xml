@@ -11,7 +11,7 @@
   <description>A node of a cluster: the engine over JRaft, behind gRPC.</description>
 
   <properties>
-    <tests.jvms>1C</tests.jvms>
+    <tests.jvms>1.5C</tests.jvms>
     <module.name>io.whatnot.node</module.name>
   </properties>
 
