@@ -78,7 +78,9 @@ final class CiStepsTest {
                 """);
 
         assertThat(run.code).isOne();
-        assertThat(run.output).contains("api: it has not run\n    .ci/run api");
+        assertThat(run.output)
+                .contains("api: it has not run, because install has failed or the run was interrupted\n")
+                .contains("    .ci/run api");
         assertThat(folder.resolve("api")).doesNotExist();
         assertThat(folder.resolve("lint")).exists();
     }
@@ -99,6 +101,18 @@ final class CiStepsTest {
                         new Run(
                                 2,
                                 "\"apis\" is no step of CI. The steps are: packages verify install api. To run all, name none.\n"));
+    }
+
+    @Test
+    void aSecondRunInOneCheckoutIsRefusedAndALostLogIsAFailure() throws Exception {
+        Run second = run("""
+                step api plain - true
+                exec 8<.; flock 8
+                """);
+        assertThat(second.code).isEqualTo(2);
+        assertThat(second.output).startsWith("CI runs in this checkout already");
+
+        assertThat(run("step api plain - rm target/ci/api.log\n").code).isOne();
     }
 
     private Run run(String steps, String... names) throws Exception {
