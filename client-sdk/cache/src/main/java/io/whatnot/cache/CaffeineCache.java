@@ -2,6 +2,7 @@ package io.whatnot.cache;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import io.whatnot.cache.internal.CacheCounts;
+import io.whatnot.cache.internal.DefaultReplicaLag;
 import io.whatnot.cache.internal.LoadQueue;
 import io.whatnot.client.internal.coherence.Announcement;
 import io.whatnot.client.internal.coherence.Coherence;
@@ -24,12 +25,15 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the entries in Caffeine. No loader runs inside Caffeine, so a load blocks nothing but the threads that share it. */
-final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCache<K, V>, CacheCounts.Source {
+final class CaffeineCache<K, V extends @Nullable Object>
+        implements CoherentCache<K, V>, CacheCounts.Source, DefaultReplicaLag {
     private final Cache<K, Entry<V>> entries;
     private final Loader<? super K, ? extends V> loader;
     final KeyHasher hasher;
     final Duration writeWait;
     private final Duration readWait;
+    private final boolean hasOwnReplicaLag;
+    private volatile long replicaLagNanos;
     private final Coherence coherence;
     /** The latest running load of each key. Bounded by the number of threads. */
     private final ConcurrentMap<K, Load<V>> loads = new ConcurrentHashMap<>();
@@ -46,8 +50,17 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
         this.hasher = new KeyHasher(settings);
         this.writeWait = settings.writeWait;
         this.readWait = settings.readWait;
+        this.hasOwnReplicaLag = settings.replicaLag != null;
+        this.replicaLagNanos = settings.replicaLag == null ? 0 : settings.replicaLag.toNanos();
         this.coherence = Coherence.of(
                 settings.namespace, settings.path, settings.maximumSize, settings.readerTimeout, System::nanoTime);
+    }
+
+    @Override
+    public void defaultReplicaLag(Duration lag) {
+        if (!hasOwnReplicaLag) {
+            replicaLagNanos = lag.toNanos();
+        }
     }
 
     // ---- reading
@@ -128,10 +141,17 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
         boolean isWriter = Caller.current().writer() != null;
         missed(mayWait && !isWriter);
         Entry<V> entry = isWriter ? null : coherence.beginLoad(hash, groups);
-        if (entry == null) {
+        if (entry == null || !isReplicated(entry, System.nanoTime())) {
             loadsWithoutLease.increment();
+            return null;
         }
         return entry;
+    }
+
+    /** Whether the replicas had the last write of the key at this time. */
+    private boolean isReplicated(Entry<V> entry, long nanos) {
+        long lagNanos = replicaLagNanos;
+        return lagNanos == 0 || entry.isUnwrittenSince(nanos - lagNanos);
     }
 
     /** Shares a running load if no write has begun since it did. A loader waits for no other, so loaders can't deadlock here. */
@@ -149,7 +169,8 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
             if (stored != null && stored.isCurrent()) {
                 entry.fill(stored.value());
             } else {
-                store(key, entry.fill(load(key, loader)));
+                long beganNanos = System.nanoTime();
+                store(key, entry.fill(load(key, loader)), beganNanos);
             }
             own.hasSucceeded = true;
             return entry.value();
@@ -176,8 +197,9 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
         }
     }
 
-    private void store(K key, Entry<V> entry) {
-        if (!entry.isOutdated()) { // it would replace the result of a later load
+    /** An outdated entry would replace the result of a later load. The lag may have been set during the load. */
+    private void store(K key, Entry<V> entry, long beganNanos) {
+        if (!entry.isOutdated() && isReplicated(entry, beganNanos)) {
             entries.put(key, entry);
             counts.puts.increment();
         }
@@ -344,6 +366,7 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
 
     private final class Miss implements Lookup<V> {
         private final K key;
+        private final long beganNanos = System.nanoTime();
         private final @Nullable Entry<V> begun;
         private final AtomicReference<@Nullable Entry<V>> unfilled;
 
@@ -367,19 +390,19 @@ final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCach
         public void store(V value) {
             Entry<V> entry = unfilled.getAndSet(null);
             if (entry != null) {
-                CaffeineCache.this.store(key, entry.fill(value));
+                CaffeineCache.this.store(key, entry.fill(value), beganNanos);
             }
         }
 
         @Override
         public boolean canStore() {
             Entry<V> entry = unfilled.get();
-            return entry != null && entry.isCurrent();
+            return entry != null && entry.isCurrent() && isReplicated(entry, beganNanos);
         }
 
         @Override
         public boolean isUnwrittenSince(long nanoTime) {
-            return begun != null && begun.isUnwrittenSince(nanoTime);
+            return begun != null && begun.isUnwrittenSince(nanoTime - replicaLagNanos);
         }
     }
 }

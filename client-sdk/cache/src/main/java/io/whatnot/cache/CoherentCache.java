@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p><b>When {@link #update} or {@link #invalidate} has returned in any process, no read that begins later, in any process, returns a
- * value whose load began before that call.</b> The loader must therefore read current data: not from a replica that lags, nor from an
- * older transaction.
+ * value whose load began before that call.</b> The loader must therefore read current data: not from an older transaction, nor from a
+ * replica, unless you set its {@linkplain Builder#replicaLag lag}.
  *
  * <p><b>A writer that fails leaves no stale value beyond its session.</b> A process repeats a failed invalidation until it succeeds.
  * During a change and for under two seconds after it, it is known as a writer of the cache. If its session then ends, other than by an
@@ -226,7 +226,8 @@ public interface CoherentCache<K, V extends @Nullable Object> {
 
         /**
          * Whether it is certain that no write of the key has run since this {@link System#nanoTime}. Then you may also store a value
-         * from a database transaction that began at that time, before the lookup. False after a hit.
+         * from a database transaction that began at that time, before the lookup. A {@linkplain Builder#replicaLag replica's lag}
+         * is subtracted from the time. False after a hit.
          */
         boolean isUnwrittenSince(long nanoTime);
     }
@@ -236,7 +237,7 @@ public interface CoherentCache<K, V extends @Nullable Object> {
      *
      * @param hits the reads that got a stored value
      * @param misses all other reads
-     * @param loadsWithoutLease the misses that could store nothing: during an update of the stripe, or without the cluster
+     * @param loadsWithoutLease the misses that could store nothing: during an update of the stripe, within a replica's lag, or without the cluster
      * @param droppedStripes how often the process dropped a whole stripe, because it could not learn which keys were written
      * @param size the approximate number of entries, including outdated ones that are not yet replaced or evicted
      */
@@ -301,6 +302,16 @@ public interface CoherentCache<K, V extends @Nullable Object> {
          */
         public Builder<K> readerTimeout(Duration time) {
             settings.readerTimeout(time);
+            return this;
+        }
+
+        /**
+         * The largest lag of the replicas that loaders read. A load stores nothing if its key was written within this time before
+         * it, because the replica may still have the old value. The start of the cache counts as a write of all keys, and an
+         * {@link #update} as one of its whole stripe. 0 to an hour. Default: 0.
+         */
+        public Builder<K> replicaLag(Duration time) {
+            settings.replicaLag(time);
             return this;
         }
 

@@ -22,6 +22,9 @@ final class Settings {
     final SortedMap<String, Function<Object, ? extends @Nullable Object>> groupings = new TreeMap<>();
     Function<Object, String> keyText = KeyText::of;
 
+    @Nullable
+    Duration replicaLag;
+
     private @Nullable Duration expireAfterWrite;
     private @Nullable Duration expireAfterAccess;
 
@@ -65,6 +68,16 @@ final class Settings {
         boolean isInRange = time.compareTo(Duration.ofMillis(500)) >= 0 && time.compareTo(Duration.ofHours(1)) <= 0;
         require(isInRange, "readerTimeout", time, "from 500 ms to an hour");
         readerTimeout = time;
+    }
+
+    void replicaLag(Duration time) {
+        Objects.requireNonNull(time, "replicaLag is null");
+        require(
+                !time.isNegative() && time.compareTo(Duration.ofHours(1)) <= 0,
+                "replicaLag",
+                time,
+                "from 0 to an hour");
+        replicaLag = time;
     }
 
     void groupBy(String name, Function<Object, ? extends @Nullable Object> group) {
