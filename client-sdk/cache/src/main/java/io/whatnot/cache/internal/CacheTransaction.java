@@ -89,7 +89,11 @@ public final class CacheTransaction implements CacheScope {
         return true;
     }
 
-    /** Forgets the loaded values, after a rollback to a savepoint. */
+    public synchronized boolean hasLoads() {
+        return !loads.isEmpty();
+    }
+
+    /** Forgets the loaded values, which may show changes that are rolled back. */
     public synchronized void dropLoads() {
         loads.clear();
     }

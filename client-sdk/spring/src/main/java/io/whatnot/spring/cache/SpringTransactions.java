@@ -167,9 +167,14 @@ public final class SpringTransactions {
             }
         }
 
-        /** Only an exception from {@code afterCommit} reaches the caller. It skips all later callbacks, so the last one throws it. */
+        /** Comes after all callbacks before the commit, and before Spring releases any connection. */
         @Override
         public void beforeCompletion() {
+            if (transaction.hasLoads() && BoundConnections.haveFailed()) {
+                transaction.dropLoads();
+            }
+            // Only an exception from afterCommit reaches the caller. It skips all later callbacks, so the last one
+            // throws it.
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                 @Override
                 public void afterCommit() {
