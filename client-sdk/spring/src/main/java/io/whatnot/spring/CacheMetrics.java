@@ -40,7 +40,8 @@ final class CacheMetrics implements MeterBinder {
                 .description("Reads that found no stored value")
                 .register(registry);
         counter("whatnot.cache.misses.unleased", cache, Stats::loadsWithoutLease)
-                .description("Misses that could store nothing, because this process had no lease")
+                .description(
+                        "Misses that could store nothing, because this process had no lease, or a replica might lag")
                 .register(registry);
         FunctionCounter.builder(
                         "whatnot.cache.misses.unproven",

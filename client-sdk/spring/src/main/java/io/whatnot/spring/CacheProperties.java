@@ -20,6 +20,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param cachesMax How many caches the application may use.
  * @param waitingMax How many callers may wait for evictions that take longer than six seconds. Keep it below the size of the
  *     connection pool.
+ * @param replicaLag The largest lag of the database's replicas, for Spring's caches and Hibernate's, also if enabled is false. Nothing
+ *     that was written within this time before a load is stored. From 0s to 1h. Default: 5s if a data source routes, and otherwise 0s.
  * @param defaults The options of all caches.
  * @param caches The options of single caches, by their names.
  */
@@ -28,6 +30,7 @@ record CacheProperties(
         @DefaultValue("false") boolean enabled,
         @DefaultValue("100") int cachesMax,
         @DefaultValue("4") int waitingMax,
+        @Nullable Duration replicaLag, // Replicas reads it, because Hibernate's cache needs it without this bean
         @DefaultValue Options defaults,
         @DefaultValue Map<String, Options> caches) {
     /**
@@ -39,6 +42,7 @@ record CacheProperties(
      * @param readWait How long the first reads wait for the cache to start, so that they can store their values. Default: 50ms.
      * @param writeWait How long an eviction waits for other processes. Default: 1m.
      * @param readerTimeout How long this process serves entries without hearing from the cluster, and so delays others if it dies. Default: 2500ms.
+     * @param replicaLag The largest lag of the replicas that its loaders read. Default: whatnot.cache.replica-lag.
      * @param groupBy An expression on the key that names its group, such as [0] for the first of several arguments. Default: none.
      * @param storeByCopy Whether values are kept serialized, so that each reader gets a copy. Default: false.
      */
@@ -49,6 +53,7 @@ record CacheProperties(
             @Nullable Duration readWait,
             @Nullable Duration writeWait,
             @Nullable Duration readerTimeout,
+            @Nullable Duration replicaLag,
             @Nullable String groupBy,
             @Nullable Boolean storeByCopy) {
         private void applyTo(CoherentCache.Builder<Object> builder, String prefix) {
@@ -58,6 +63,7 @@ record CacheProperties(
             set(prefix + ".read-wait", readWait, builder::readWait);
             set(prefix + ".write-wait", writeWait, builder::writeWait);
             set(prefix + ".reader-timeout", readerTimeout, builder::readerTimeout);
+            set(prefix + ".replica-lag", replicaLag, builder::replicaLag);
             set(
                     prefix + ".group-by",
                     groupBy,

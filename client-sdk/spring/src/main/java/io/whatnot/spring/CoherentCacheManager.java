@@ -1,6 +1,7 @@
 package io.whatnot.spring;
 
 import io.whatnot.cache.CoherentCache;
+import io.whatnot.cache.internal.DefaultReplicaLag;
 import io.whatnot.cache.internal.WaitLimit;
 import io.whatnot.client.Namespace;
 import io.whatnot.spring.cache.Adapter;
@@ -8,6 +9,7 @@ import io.whatnot.spring.cache.CacheAnnotations;
 import io.whatnot.spring.cache.NamedCache;
 import io.whatnot.spring.cache.SpringKeyText;
 import io.whatnot.spring.cache.SpringTransactions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -48,7 +50,7 @@ import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
  * time from the transaction managers that are beans; in other transactions, and in reactive ones, it stores nothing.
  * The same holds for a persistence context that outlasts transactions ({@code spring.jpa.open-in-view}), whose age the starter takes from
  * the web request. Under {@code SUPPORTS} or {@code NOT_SUPPORTED} without a transaction, and inside a transaction of another manager, it
- * stores nothing.
+ * stores nothing. If loaders read from replicas, set {@link CoherentCache.Builder#replicaLag} in the options.
  *
  * <p><b>Keys</b> may be of any class. Those without a {@linkplain io.whatnot.cache.KeyText text} are evicted with all others. Arguments in a
  * {@code SimpleKey} count one by one, and may be arrays. Evicting a {@link io.whatnot.cache.KeyGroup} evicts all its keys.
@@ -67,6 +69,7 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
     private final Map<String, NamedCache> caches = new ConcurrentHashMap<>();
     private final List<Consumer<NamedCache>> listeners = new ArrayList<>();
     private Predicate<String> storesByCopy = name -> false;
+    private Duration defaultReplicaLag = Duration.ZERO;
     private @Nullable BeanFactory beans;
 
     /** Null until the application's beans exist. */
@@ -119,6 +122,16 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
         shared.waitLimit().waitingMax(callers);
     }
 
+    /** Sets the lag of all present and future caches whose options have none. */
+    synchronized void defaultReplicaLag(Duration lag) {
+        defaultReplicaLag = lag;
+        caches.values().forEach(this::passLagTo);
+    }
+
+    private void passLagTo(NamedCache cache) {
+        ((DefaultReplicaLag) cache.entries()).defaultReplicaLag(defaultReplicaLag);
+    }
+
     WaitLimit waitLimit() {
         return shared.waitLimit();
     }
@@ -153,6 +166,7 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
                     + " whatnot.cache.caches-max (cachesMax of the CoherentCacheManager)");
         }
         NamedCache cache = new NamedCache(name, build(name), storesByCopy.test(name), shared);
+        passLagTo(cache);
         caches.put(name, cache);
         listeners.forEach(listener -> listener.accept(cache));
         return cache;

@@ -15,33 +15,47 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.hibernate.cache.spi.CacheImplementor;
 import org.hibernate.cfg.CacheSettings;
+import org.hibernate.cfg.Environment;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.core.env.Environment;
 import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
 import org.springframework.util.ClassUtils;
 
 /**
- * Passes the namespace to each persistence unit that asks for Whatnot's second-level cache, and warns of those with another. It sees the
+ * Passes the namespace and the replicas' lag to each persistence unit that asks for Whatnot's second-level cache, and warns of those with another. It sees the
  * factory beans, so it also serves those that the application defines.
  */
 final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSingleton {
     static final String MODULE = "io.whatnot.hibernate.internal.CoherentRegionFactory";
+    private static final String REPLICA_LAG = "hibernate.cache.whatnot.replica_lag";
 
     private final ConfigurableListableBeanFactory beans;
-    private final Environment environment;
+    private final Replicas replicas;
+    private final boolean hasSpringsCaches;
+    private final @Nullable Supplier<Namespace> standIn;
 
     // By the names of their beans.
     private final Map<String, AbstractEntityManagerFactoryBean> coherent = new ConcurrentHashMap<>();
     private final Map<String, AbstractEntityManagerFactoryBean> others = new ConcurrentHashMap<>();
 
-    SecondLevelCaches(ConfigurableListableBeanFactory beans, Environment environment) {
+    /**
+     * @param hasSpringsCaches whether Spring's caches are coherent
+     * @param standIn for an application without a namespace; null if that is an error
+     */
+    SecondLevelCaches(
+            ConfigurableListableBeanFactory beans,
+            Replicas replicas,
+            boolean hasSpringsCaches,
+            @Nullable Supplier<Namespace> standIn) {
         this.beans = beans;
-        this.environment = environment;
+        this.replicas = replicas;
+        this.hasSpringsCaches = hasSpringsCaches;
+        this.standIn = standIn;
     }
 
     @Override
@@ -51,7 +65,8 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
             boolean isOff = is(settings, CacheSettings.USE_SECOND_LEVEL_CACHE, "false")
                     && !is(settings, CacheSettings.USE_QUERY_CACHE, "true");
             if (is(settings, CacheSettings.CACHE_REGION_FACTORY, "whatnot") && !isOff) {
-                complete(settings);
+                passNamespace(settings);
+                passReplicaLag(unit);
                 coherent.put(name, unit);
             } else if (!isOff) {
                 others.put(name, unit);
@@ -65,19 +80,20 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
     }
 
     /** The client is created later, because it waits for the migrations, which may wait for this unit. */
-    private void complete(Map<String, Object> settings) {
+    private void passNamespace(Map<String, Object> settings) {
         String wish = CacheSettings.CACHE_REGION_FACTORY + " is whatnot, but ";
         if (!ClassUtils.isPresent(MODULE, beans.getBeanClassLoader())) {
             throw new WrongPropertyException(
                     wish + "its module is not on the class path", "Add the dependency io.whatnot:whatnot-hibernate.");
         }
         if (!settings.containsKey(CacheOptions.NAMESPACE)) {
-            if (namespaceBeans().length == 0) {
+            Supplier<Namespace> namespace = namespaceBeans().length > 0 ? this::namespace : standIn;
+            if (namespace == null) {
                 throw new WrongPropertyException(
                         wish + "whatnot.namespace is not set",
                         "Set the same namespace in all instances, such as whatnot.namespace=shop.");
             }
-            settings.put(CacheOptions.NAMESPACE, (Supplier<Namespace>) this::namespace);
+            settings.put(CacheOptions.NAMESPACE, namespace);
         }
     }
 
@@ -94,6 +110,25 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
         return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, Namespace.class, false, false);
     }
 
+    private void passReplicaLag(AbstractEntityManagerFactoryBean unit) {
+        Map<String, Object> settings = unit.getJpaPropertyMap();
+        List<@Nullable Object> sources = new ArrayList<>(settings.values()); // a setting may have the data source too
+        sources.add(unit.getDataSource());
+        DataSourceChain chain = DataSourceChain.of(sources);
+        if (chain.routesByKey()) {
+            replicas.warnOfTenants();
+        }
+        boolean hasOwnLag =
+                hasLag(settings) || hasLag(Environment.getProperties()); // those of hibernate.properties and the JVM
+        replicas.lagFor(chain.routes() && !hasOwnLag)
+                .filter(lag -> !hasOwnLag)
+                .ifPresent(lag -> settings.put(REPLICA_LAG, lag.toMillis() + "ms"));
+    }
+
+    private static boolean hasLag(Map<?, ?> settings) {
+        return settings.containsKey(REPLICA_LAG) || settings.containsKey(REPLICA_LAG.replace('_', '-'));
+    }
+
     @Override
     public void afterSingletonsInstantiated() {
         coherent.forEach((name, unit) -> {
@@ -105,7 +140,7 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
                                     cacheOf(unit).orElseThrow().getRegionFactory())
                             .share(manager.waitLimit()));
         });
-        if (WhatnotCacheAutoConfiguration.isEnabledIn(environment)) {
+        if (hasSpringsCaches) {
             others.forEach((name, unit) -> cacheOf(unit).ifPresent(cache -> warnOf(name, cache)));
         }
     }

@@ -29,6 +29,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.util.ClassUtils;
@@ -133,11 +134,12 @@ public class WhatnotAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(
             name = {"org.hibernate.SessionFactory", "org.springframework.orm.jpa.AbstractEntityManagerFactoryBean"})
+    @Import(Replicas.class)
     static class ForHibernate {
         @Bean
         static SecondLevelCaches whatnotSecondLevelCaches(
-                ConfigurableListableBeanFactory beans, Environment environment) {
-            return new SecondLevelCaches(beans, environment);
+                ConfigurableListableBeanFactory beans, Environment environment, Replicas replicas) {
+            return new SecondLevelCaches(beans, replicas, WhatnotCacheAutoConfiguration.isEnabledIn(environment), null);
         }
 
         /** Its metrics. */

@@ -7,6 +7,7 @@ import java.util.List;
 import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -20,6 +21,7 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
@@ -81,7 +83,14 @@ public class WhatnotCacheAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = MODULE)
     @EnableConfigurationProperties(CacheProperties.class)
+    @Import(Replicas.class)
     static class WithModule {
+        @Bean
+        static DataSourceWatch whatnotDataSourceWatch(
+                ConfigurableListableBeanFactory beans, Environment environment, Replicas replicas) {
+            return new DataSourceWatch(beans, environment, replicas);
+        }
+
         @Bean
         static CoherentCacheAdvice whatnotCacheAdvice() {
             return new CoherentCacheAdvice();

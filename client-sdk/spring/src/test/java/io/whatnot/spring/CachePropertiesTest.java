@@ -145,6 +145,8 @@ final class CachePropertiesTest {
             defaults.maximum-size=-1        | whatnot.cache.defaults.maximum-size is wrong: maximumSize
             caches.products.write-wait=0s   | whatnot.cache.caches.products.write-wait is wrong: writeWait
             defaults.reader-timeout=3       | whatnot.cache.defaults.reader-timeout is wrong: readerTimeout
+            replica-lag=-1s                 | whatnot.cache.replica-lag is -1s, but must be from 0s to 1h
+            caches.pages.replica-lag=2h     | whatnot.cache.caches.pages.replica-lag is wrong: replicaLag
             caches.pages.group-by=#tenant   | has a variable, but must depend only on the key
             caches.pages.group-by="[0]"     | is a constant
             caches.pages.group-by=[0        | is no expression of SpEL

@@ -38,11 +38,17 @@ final class CachingInstance implements AutoCloseable {
     private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
 
     CachingInstance(LocalCluster cluster, String name) {
+        this(cluster, name, Duration.ZERO);
+    }
+
+    CachingInstance(LocalCluster cluster, String name, Duration replicaLag) {
         client = cluster.client(name);
         caches = new CoherentCacheManager(
                 client.namespace("shop"),
                 3,
-                (cache, builder) -> builder.readWait(Duration.ofMinutes(1)).readerTimeout(Duration.ofMinutes(1)));
+                (cache, builder) -> builder.readWait(Duration.ofMinutes(1))
+                        .readerTimeout(Duration.ofMinutes(1))
+                        .replicaLag(replicaLag));
         context.register(Caching.class, Catalog.class, CoherentCacheAdvice.class);
         context.registerBean(CoherentCacheManager.class, () -> caches);
         context.registerBean(Database.class, () -> database);
