@@ -47,7 +47,9 @@ final class JarContentTest {
                         "META-INF/services/org.hibernate.service.spi.ServiceContributor",
                         "META-INF/spring-configuration-metadata.json",
                         "META-INF/spring.factories",
-                        "META-INF/spring/org.springframework.boot.autoconfigure.AutoConfiguration.imports");
+                        "META-INF/spring/org.springframework.boot.autoconfigure.AutoConfiguration.imports",
+                        "META-INF/spring/org.springframework.boot.data.jpa.test.autoconfigure.AutoConfigureDataJpa.imports",
+                        "META-INF/spring/org.springframework.boot.test.autoconfigure.orm.jpa.AutoConfigureDataJpa.imports");
     }
 
     @Test
