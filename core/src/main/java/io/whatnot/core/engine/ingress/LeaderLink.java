@@ -90,12 +90,12 @@ public final class LeaderLink {
         forward(call, new Pending(session, request.bytes().size(), sink), request.isPriority());
     }
 
-    /** The same for a call of a coherent cache. */
+    /** The same for a call of a coherent cache. A poll has priority, because writers wait for its acknowledgement. */
     void forward(V1.CacheCall call, Answer.Sink sink) {
         forward(
                 V1.Call.newBuilder().setCache(call),
                 new Pending(call.getSession(), call.getSerializedSize(), sink),
-                false);
+                call.hasPoll());
     }
 
     private void forward(V1.Call.Builder call, Pending request, boolean isPriority) {

@@ -144,9 +144,8 @@ class LeaderLinkTest {
         assertThat(leader.calls()).extracting(V1.Call::hasAttach).containsExactly(true, false, true, false);
     }
 
-    @Test
-    void tooManyBytesInFlightAreRefusedUntilTheLeaderAnswersButHeartbeatsPass() {
-        long session = open();
+    /** Returns a request of the kind that has filled it. */
+    private DecodedRequest fillTheLink(long session) {
         DecodedRequest large = new DecodedRequest(
                 ByteString.copyFrom(new byte[1 << 20]),
                 new Request(session, 1, 0, List.of(), "", new NamespaceCommand.Create("n")));
@@ -155,6 +154,32 @@ class LeaderLinkTest {
                 bytes += large.bytes().size()) {
             link.forward(large, answer -> {});
         }
+        return large;
+    }
+
+    @Test
+    void thePollOfACachePassesAFullLink() {
+        long session = open();
+        fillTheLink(session);
+        V1.CacheCall call = V1.CacheCall.newBuilder().setSession(session).build();
+
+        link.forward(
+                call.toBuilder().setPoll(V1.PollCaches.getDefaultInstance()).build(), answers::add);
+        assertThat(answers).as("refusals").isEmpty();
+        assertThat(leader.calls()).anyMatch(each -> each.getCache().hasPoll());
+
+        link.forward(
+                call.toBuilder()
+                        .setAwaitReaders(V1.AwaitCacheReaders.getDefaultInstance())
+                        .build(),
+                answers::add);
+        assertThat(refused().message()).contains("bytes in flight to the leader");
+    }
+
+    @Test
+    void tooManyBytesInFlightAreRefusedUntilTheLeaderAnswersButHeartbeatsPass() {
+        long session = open();
+        DecodedRequest large = fillTheLink(session);
 
         link.forward(large, answers::add);
         assertThat(refused().message()).contains("bytes in flight to the leader");
