@@ -4,8 +4,12 @@ import io.whatnot.cache.CoherentCache;
 import io.whatnot.client.Outcome;
 import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.ErrorCode;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,11 +23,20 @@ public final class WaitLimit {
     private static final int WAITING_MAX_DEFAULT = 4;
 
     /** Everybody may wait so long, which outlasts an election and the default time-out of a dead reader together. */
-    private static final long SLOW_SECONDS = 6;
+    private static final Duration SLOW = Duration.ofSeconds(6);
 
     private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final String setting;
+    private final Duration slowAfter;
+
+    /**
+     * Where a caller goes on when its step has become slow. The JDK's timer has one thread, which the caller must not block. All threads
+     * of the common pool may wait for a row that the caller holds. Idle threads end, so nobody has to close it.
+     */
+    private final Executor threads = new ThreadPoolExecutor(
+            0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), WaitLimit::newThread);
+
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicLong warnedNanos = new AtomicLong(System.nanoTime() - WARNING_NANOS);
     private volatile int waitingMax = WAITING_MAX_DEFAULT;
@@ -38,7 +51,18 @@ public final class WaitLimit {
 
     /** @param setting the name by which users set the limit */
     public WaitLimit(String setting) {
+        this(setting, SLOW);
+    }
+
+    WaitLimit(String setting, Duration slowAfter) {
         this.setting = setting;
+        this.slowAfter = slowAfter;
+    }
+
+    private static Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "whatnot-slow-eviction");
+        thread.setDaemon(true);
+        return thread;
     }
 
     public void waitingMax(int callers) {
@@ -57,14 +81,14 @@ public final class WaitLimit {
             return step;
         }
         CompletableFuture<Boolean> isSlow = step.handle((nothing, failure) -> false)
-                .completeOnTimeout(true, SLOW_SECONDS, TimeUnit.SECONDS)
+                .completeOnTimeout(true, slowAfter.toMillis(), TimeUnit.MILLISECONDS)
                 .thenApply(slow -> slow && count(caches, step));
         Subject cache = caches.get(0);
         if (caches.stream().anyMatch(each -> each.slowSteps().get() > 0)) {
             return asOneOfFew(cache, step);
         }
-        // The JDK's timer has one thread, on which the caller must not go on.
-        return isSlow.thenCompose(slow -> slow ? isSlow.thenComposeAsync(same -> asOneOfFew(cache, step)) : step);
+        return isSlow.thenCompose(
+                slow -> slow ? isSlow.thenComposeAsync(same -> asOneOfFew(cache, step), threads) : step);
     }
 
     private static boolean count(List<Subject> caches, CompletableFuture<Void> step) {
@@ -82,10 +106,10 @@ public final class WaitLimit {
     }
 
     private CompletableFuture<Void> refused(Subject cache) {
-        String why =
-                "evictions take longer than " + SLOW_SECONDS + " s, because the cluster does not answer or a process"
-                        + " that has read the cache has stopped, and " + waitingMax + " callers wait already, which"
-                        + " is the limit (" + setting + ")";
+        String why = "evictions take longer than " + slowAfter.toSeconds()
+                + " s, because the cluster does not answer or a process"
+                + " that has read the cache has stopped, and " + waitingMax + " callers wait already, which"
+                + " is the limit (" + setting + ")";
         long now = System.nanoTime();
         long warned = warnedNanos.get();
         if (now - warned >= WARNING_NANOS && warnedNanos.compareAndSet(warned, now)) {
