@@ -25,6 +25,12 @@ import java.util.Map;
  * @param hasOtherReaders whether a reader relies on its lease alone
  */
 record CacheLeases(Map<Long, List<Subscriber>> subscribers, CacheKeys updating, boolean hasOtherReaders) {
+    /** The leader reads all marks again when one begins or ends. Beyond so many items, repeated ones included, they stand for all keys. */
+    private static final int ITEMS_READ_MAX = 100_000;
+
+    /** Finding a mark costs about as much as reading so many items. */
+    private static final int ITEMS_PER_MARK_MIN = 10;
+
     /** @param timeoutMillis for how long it serves after the time of its last answer */
     record Subscriber(LeaseId lease, long timeoutMillis) {}
 
@@ -65,10 +71,10 @@ record CacheLeases(Map<Long, List<Subscriber>> subscribers, CacheKeys updating, 
         List<CacheKeys> marks = new ArrayList<>();
         if (state.elements().get(cache.namespace(), section) != null) {
             Iterator<Elements.Placed> all = state.elements().below(cache.namespace(), section, false, section);
-            for (int items = 0; all.hasNext() && items <= CacheKeys.ITEMS_MAX; ) {
+            for (int items = 0; all.hasNext() && items <= ITEMS_READ_MAX; ) {
                 CacheKeys mark = CacheKeys.decode(all.next().element().value().buffer());
-                items += Math.max(1, mark.size());
-                marks.add(items > CacheKeys.ITEMS_MAX ? CacheKeys.ALL : mark);
+                items += Math.max(ITEMS_PER_MARK_MIN, mark.size());
+                marks.add(items > ITEMS_READ_MAX ? CacheKeys.ALL : mark);
             }
         }
         return marks;
