@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.Entry;
 import io.whatnot.client.internal.coherence.KeyHash;
-import io.whatnot.client.internal.coherence.Mark;
+import io.whatnot.client.internal.coherence.MarkedCommit;
 import io.whatnot.client.internal.coherence.Update;
 import io.whatnot.client.internal.coherence.WriteSet;
 import io.whatnot.core.model.CacheKeys;
@@ -175,7 +175,7 @@ final class CoherenceTest extends CachingClients {
     void aCacheThatReliesOnMarksStoresNothingWithANodeThatTellsOfNone() {
         reader.requireMarks();
         cluster.await(reader.subscribe());
-        Mark mark = writer.mark(CacheKeys.of(KEY.asKey()));
+        MarkedCommit mark = writer.mark(CacheKeys.of(KEY.asKey()), List.of(KEY.asGroup()), false);
         cluster.await(mark.ready());
         cluster.await(reader.subscribe());
         cluster.clock.passMillis(1_000);

@@ -3,10 +3,14 @@ package io.whatnot.hibernate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whatnot.hibernate.Model.Label;
 import io.whatnot.hibernate.Model.Note;
+import io.whatnot.hibernate.Model.Product;
+import io.whatnot.hibernate.Model.Shelf;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.stream.LongStream;
 import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,6 +63,28 @@ final class FailingCommitsTest extends TwoInstances {
         assertThat(readersPrice()).isEqualTo(12);
         assertThat(readerClient.namespace("shop").children("/hibernate/coherent-cache/marks"))
                 .hasSizeLessThan(210);
+    }
+
+    @Test
+    void aLargeJobThatFailsAgainAndAgainStopsTheCachingOfNoOtherClass() {
+        writer.inTransaction(session -> {
+            Shelf shelf = session.find(Shelf.class, 2L);
+            LongStream.range(100, 1_000).forEach(id -> session.persist(Product.of(id, shelf)));
+        });
+        for (int i = 0; i < 15; i++) {
+            nextCommit.set(connection -> {
+                connection.rollback();
+                throw new SQLException("could not serialize");
+            });
+            assertThatThrownBy(() -> writer.inTransaction(
+                            session -> session.createSelectionQuery("from Product where id >= 100", Product.class)
+                                    .list()
+                                    .forEach(product -> product.price++)))
+                    .hasStackTraceContaining("could not serialize");
+        }
+
+        reader.inTransaction(session -> session.find(Label.class, "sale"));
+        assertThat(isHit(session -> session.find(Label.class, "sale"))).isTrue();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.whatnot.client.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whatnot.client.internal.coherence.CacheInsides;
 import io.whatnot.client.internal.coherence.Coherence;
@@ -198,6 +199,19 @@ final class CacheFaultsTest extends CacheCluster {
 
         assertThat(reader.load(OTHER).isCurrent()).isTrue();
         assertThat(entry.isCurrent()).isFalse();
+    }
+
+    @Test
+    void aFullHeapWhileAReaderRecordsWritesHidesNoLaterWrite() {
+        Entry<String> entry = reader.load(KEY);
+        assertThatThrownBy(() -> CacheInsides.runOutOfMemoryBetween(reader.cache, reader.cacheAt("/pages"), OTHER))
+                .isInstanceOf(OutOfMemoryError.class);
+        assertThat(entry.isCurrent()).isTrue();
+
+        await(writer.invalidate(KEY));
+        assertThat(entry.isCurrent()).isFalse();
+        assertThat(reader.load(OTHER).isUnwrittenSince(reader.process.nanoTime()))
+                .isTrue();
     }
 
     @Test

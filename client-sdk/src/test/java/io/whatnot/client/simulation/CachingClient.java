@@ -37,6 +37,7 @@ final class CachingClient {
     final NamespaceManager client;
     final CacheUser cache;
     final CacheUser quietCache;
+    final MarkUser markedCache;
 
     private final CachingWorld world;
     private final Namespace namespace;
@@ -87,6 +88,8 @@ final class CachingClient {
         this.writer = new CachingWriter(world, namespace);
         this.cache = new CacheUser(world, process, namespace, false, dice);
         this.quietCache = new CacheUser(world, process, namespace, true, dice);
+        wire.readsAsEarlierRelease = world.markUsers.size() == 1;
+        this.markedCache = new MarkUser(world, process, namespace, wire.readsAsEarlierRelease);
         favourites.add(anyTargets(dice));
         favourites.add(anyTargets(dice));
     }
@@ -311,6 +314,7 @@ final class CachingClient {
     List<String> leftovers() {
         cache.forget();
         quietCache.forget();
+        markedCache.stop();
         return LeaseInsides.leftovers(namespace.lease("/"));
     }
 
@@ -331,6 +335,7 @@ final class CachingClient {
         writer.stop();
         cache.stop();
         quietCache.stop();
+        markedCache.stop();
         world.attempts.stream()
                 .filter(attempt -> attempt.process == process && attempt.endedNanos == Long.MAX_VALUE)
                 .forEach(this::end);

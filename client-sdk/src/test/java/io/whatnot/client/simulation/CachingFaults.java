@@ -89,11 +89,14 @@ final class CachingFaults {
                 later(briefly, () -> cluster.log().slowDown(0));
             }
             case CLOCK -> client.runAt(rate(dice));
-            case LOSS -> {
-                boolean hasSurvivor = dice.nextBoolean() && cluster.state(node) != null;
-                world.continueWith(hasSurvivor ? cluster.afterForcedQuorum(node) : cluster.afterLossOfMemory());
-            }
+            case LOSS -> loseMemory(node, dice);
         }
+    }
+
+    void loseMemory(String node, SplittableRandom dice) {
+        SimulatedCluster cluster = world.cluster;
+        boolean hasSurvivor = dice.nextBoolean() && cluster.state(node) != null;
+        world.continueWith(hasSurvivor ? cluster.afterForcedQuorum(node) : cluster.afterLossOfMemory());
     }
 
     void cutOff(SimulatedProcess client, long nanos) {

@@ -36,6 +36,13 @@ final class CachingSimulator {
         CLOSE_CLIENT,
         /** A client commits a change when it has been cut off for longer than its session lasts. */
         COMMIT_LATE,
+        READ_MARKED,
+        COMMIT_MARKED,
+        FAIL_OFTEN,
+        /** A commit outlasts the ttl of its marks, or the cluster's memory. */
+        COMMIT_SLOWLY,
+        /** A session stays open for long, and nobody reports its commit. */
+        WRITE_UNATTENDED,
         AWAIT_QUIET
     }
 
@@ -76,7 +83,29 @@ final class CachingSimulator {
             addCalls(moves, 20, 450, dice); // a call meets idle leases only
             addCalls(moves, 30, 30, dice);
         }
+        addMarks(moves, dice);
         return moves;
+    }
+
+    /** Marks have a storm of their own, because they last longer than a round. */
+    private static void addMarks(List<Move> moves, SplittableRandom dice) {
+        for (int fault = dice.nextInt(1, 4); fault > 0; fault--) {
+            for (int call = 0; call < 15; call++) {
+                Kind kind = dice.nextInt(3) == 0 ? Kind.COMMIT_MARKED : Kind.READ_MARKED;
+                moves.add(new Move(kind, dice.nextLong(200 * MILLI), dice.nextLong()));
+            }
+            Kind kind = switch (dice.nextInt(12)) {
+                case 0 -> Kind.KILL_CLIENT;
+                case 1 -> Kind.CLOSE_CLIENT;
+                case 2 -> Kind.FAIL_OFTEN;
+                default -> Kind.FAULT;
+            };
+            moves.add(new Move(kind, dice.nextLong(5 * MILLI), dice.nextLong()));
+        }
+        if (dice.nextInt(4) == 0) {
+            moves.add(new Move(Kind.AWAIT_QUIET, 0, 0));
+            moves.add(new Move(dice.nextBoolean() ? Kind.COMMIT_SLOWLY : Kind.WRITE_UNATTENDED, 0, dice.nextLong()));
+        }
     }
 
     private static void addCalls(List<Move> moves, int count, long gapMillisMax, SplittableRandom dice) {
@@ -172,7 +201,51 @@ final class CachingSimulator {
                 world.pass(200 * MILLI);
                 client.quietCache.commitAnyway();
             }
+            case READ_MARKED -> client.markedCache.read(dice);
+            case COMMIT_MARKED -> client.markedCache.commit(dice);
+            case FAIL_OFTEN -> client.markedCache.failOften(dice);
+            case COMMIT_SLOWLY -> commitSlowly(client, dice);
+            case WRITE_UNATTENDED -> writeUnattended(client, dice);
             case AWAIT_QUIET -> awaitQuiet();
+        }
+    }
+
+    private void commitSlowly(CachingClient client, SplittableRandom dice) {
+        boolean losesMemory = dice.nextBoolean();
+        int seconds = losesMemory ? 15 : 65;
+        client.markedCache.commitAfter(seconds * 1_000 * MILLI, dice);
+        readMarkedFor(1, dice);
+        if (losesMemory) {
+            loseMemory(dice);
+        }
+        readMarkedFor(seconds + 3, dice);
+    }
+
+    private void writeUnattended(CachingClient client, SplittableRandom dice) {
+        int fault = dice.nextInt(3);
+        int seconds = fault == 0 ? 15 : 65;
+        client.markedCache.writeUnattended(seconds * 1_000 * MILLI, fault == 1, dice);
+        readMarkedFor(1, dice);
+        if (fault == 0) {
+            loseMemory(dice);
+        } else if (fault == 1) {
+            faultCount++;
+            world.disturb(80_000 * MILLI);
+            faults.cutOff(client.process, 80_000 * MILLI);
+        }
+        readMarkedFor(seconds + 28, dice);
+    }
+
+    private void loseMemory(SplittableRandom dice) {
+        faultCount++;
+        world.disturb(0);
+        faults.loseMemory(world.cluster.name(dice.nextInt()), dice);
+    }
+
+    private void readMarkedFor(int seconds, SplittableRandom dice) {
+        for (int second = 0; second < seconds; second++) {
+            clients.forEach(client -> client.markedCache.read(dice));
+            world.pass(1_000 * MILLI);
         }
     }
 

@@ -42,8 +42,11 @@ final class CachingWorld {
     final RefusalChecker refusals = new RefusalChecker(this);
     final StalenessChecker database = new StalenessChecker(this);
     final StalenessChecker quietDatabase = new StalenessChecker(this);
+    final StalenessChecker markedDatabase = new StalenessChecker(this);
     /** Those of the living processes. */
     final List<CacheUser> caches = new ArrayList<>();
+
+    final List<MarkUser> markUsers = new ArrayList<>();
     /** All requests for leases, oldest first. */
     final List<Attempt> attempts = new ArrayList<>();
     /** The limit of a session, in targets. */
@@ -59,6 +62,8 @@ final class CachingWorld {
     /** When a session was last found full, in which no debt can be paid. */
     private long fullNanos;
 
+    private long lostMemoryNanos = Long.MIN_VALUE;
+
     CachingWorld(Simulation simulation, SplittableRandom chance) {
         this.simulation = simulation;
         this.violations = new Violations(simulation);
@@ -72,6 +77,7 @@ final class CachingWorld {
     /** Goes on with the cluster that a loss of memory has left. */
     void continueWith(SimulatedCluster next) {
         tally.count(Seen.LOSSES_OF_MEMORY);
+        lostMemoryNanos = nanos();
         cluster = next;
         cluster.witness().show(this::committed);
     }
@@ -142,6 +148,11 @@ final class CachingWorld {
     /** Whether no fault has had an effect from that time until now. */
     boolean isQuietSince(long nanos) {
         return nanos >= quietFromNanos;
+    }
+
+    /** Whether the cluster still has all that a client could count on at that time. */
+    boolean hasKeptMemorySince(long nanos) {
+        return lostMemoryNanos < nanos - SETTLES_NANOS;
     }
 
     /** Runs a check in the next quiet time, when the sessions of dead clients have ended, and debts could be paid. */

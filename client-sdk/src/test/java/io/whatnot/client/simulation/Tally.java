@@ -56,7 +56,17 @@ final class Tally {
         UPDATES_PAST_THEIR_LEASE,
         SNAPSHOTS_STORED,
         OWED_WRITES,
-        VANISHED_WRITERS;
+        VANISHED_WRITERS,
+        HITS_BESIDE_MARKS,
+        /** Hits on a row that only the standing mark protects. */
+        HITS_OF_EARLIER_READERS,
+        MARKED_COMMITS,
+        COMMITS_PAST_THEIR_MARK,
+        /** Commits that seemed to fail, and took effect later. */
+        UNREPORTED_COMMITS,
+        /** Commits under a mark that the client renews. */
+        UNATTENDED_COMMITS,
+        FLOODS_OF_MARKS;
 
         private String key() {
             return name().toLowerCase(Locale.ROOT);

@@ -37,7 +37,8 @@
  * <p>{@code --caching} runs the <b>caching world</b> instead (C1 to C5). In each client, several owners take cached and
  * plain leases, nest them, write under them, and sometimes never close them. Each client also has a coherent cache of a
  * database with slow loads, and a second one whose writers always fail. A storm of faults, which can include a loss of memory, is followed by a quiet time. In
- * that time, each wait and each refusal needs a cause in the application's calls. A run of 100 seeds or more fails if
+ * that time, each wait and each refusal needs a cause in the application's calls. A last storm meets a cache whose writers
+ * mark their commits, some of which fail, outlast their marks, or are never reported. A run of 100 seeds or more fails if
  * one of the events that it counts never happened.
  *
  * <p>In all worlds, an error in a client's log is a violation. The body of a leader runs on a real thread, and the

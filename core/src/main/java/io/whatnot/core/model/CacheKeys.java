@@ -5,9 +5,11 @@ import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * What the cluster learns of the keys of a coherent cache: a list of hashes. An item has six bytes: its {@link Kind}, its stripe, and
@@ -22,6 +24,11 @@ public final class CacheKeys {
 
     public static final CacheKeys NONE = new CacheKeys(new long[0]);
     public static final CacheKeys ALL = new CacheKeys(new long[] {item(Kind.ALL, 0, 0)});
+
+    /** Readers of b1529a0a take these items for all stripes. Later readers know them by their hash, and ignore them. */
+    public static final CacheKeys STANDING = new CacheKeys(IntStream.range(0, STRIPES)
+            .mapToLong(stripe -> item(Kind.STRIPE, stripe, 1))
+            .toArray());
 
     private static final int ITEM_BYTES = 6;
     private static final Kind[] KINDS = Kind.values();
@@ -77,6 +84,10 @@ public final class CacheKeys {
         return count > ITEMS_MAX ? ALL : new CacheKeys(Arrays.copyOf(sorted, count));
     }
 
+    public static CacheKeys of(Collection<Long> items) {
+        return of(items.stream().mapToLong(Long::longValue).toArray());
+    }
+
     public static CacheKeys union(List<CacheKeys> lists) {
         if (lists.size() == 1) {
             return lists.get(0);
@@ -92,6 +103,22 @@ public final class CacheKeys {
 
     public CacheKeys and(CacheKeys more) {
         return union(List.of(this, more));
+    }
+
+    /** Those items that are not in the other list. An item is not removed by one that covers it. */
+    public CacheKeys without(CacheKeys other) {
+        long[] kept = new long[items.length];
+        int count = 0;
+        int next = 0;
+        for (long item : items) {
+            while (next < other.items.length && other.items[next] < item) {
+                next++;
+            }
+            if (next == other.items.length || other.items[next] != item) {
+                kept[count++] = item;
+            }
+        }
+        return count == items.length ? this : new CacheKeys(Arrays.copyOf(kept, count));
     }
 
     public static CacheKeys decode(ByteBuffer bytes) {

@@ -25,6 +25,10 @@ public record CachePaths(String namespace, AbsolutePath root) {
 
     /** A running commit has an element with a ttl here. Readers neither serve nor store the {@link CacheKeys} in its value. */
     public static final String MARKS = "marks";
+
+    /** The mark whose value is {@link CacheKeys#STANDING}. All writers share it, and nobody deletes it. */
+    public static final String STANDING_MARK = MARKS + "/standing";
+
     /** Readers of 565fbcc1 and earlier trust the elements here to list all writes. */
     public static final String NOTES = "notes";
 

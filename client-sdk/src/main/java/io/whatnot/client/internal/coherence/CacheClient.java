@@ -40,9 +40,16 @@ public final class CacheClient {
     /** How many invalidations run without a thread that waits for them. */
     int unattended;
 
+    /** Grows when the client moves to a cluster that was created anew, whose epochs begin again. */
+    int clusterNumber;
+
     private final Map<CachePaths, CacheState> caches = new LinkedHashMap<>();
     private final RestartableTimer nextSweep;
     private volatile long generation;
+
+    /** Ahead of the generation after an error, such as a full heap. An entry may have seen that number, so it is never used again. */
+    private long lastDrawn;
+
     private boolean hasToldOfOlderRelease;
     private boolean hasLeft;
 
@@ -54,7 +61,10 @@ public final class CacheClient {
         this.poller = new ChangePoller(this);
         this.pending = new PendingInvalidations(this);
         this.nextSweep = context.timer(this::sweep);
-        view.onNewCluster(() -> caches.values().forEach(cache -> cache.subscription.forgetPosition()));
+        view.onNewCluster(() -> {
+            clusterNumber++;
+            caches.values().forEach(cache -> cache.subscription.forgetPosition());
+        });
         sessions.beforeClosingUnproven(() -> forAll(cache -> cache.registration.handOver()));
     }
 
@@ -68,7 +78,7 @@ public final class CacheClient {
 
     private void sweep() {
         for (CacheState cache : List.copyOf(caches.values())) {
-            if (cache.times.refersTo(null) && cache.registration.isGone() && !cache.subscription.isAcquiring()) {
+            if (cache.isUnused()) {
                 cache.subscription.close();
                 caches.remove(cache.paths);
             }
@@ -88,16 +98,19 @@ public final class CacheClient {
      * them have the keys. So a load that has got an old value from one of these caches is outdated in the others.
      */
     void drop(Map<CacheState, CacheKeys> written, Map<CacheState, CacheKeys> updating) {
-        long next = generation + 1;
+        long next = ++lastDrawn;
         List<WriteTimes> changed = new ArrayList<>(written.size());
-        written.forEach((cache, keys) -> {
-            WriteTimes times = cache.record(next, keys, updating.get(cache));
-            if (times != null) {
-                changed.add(times);
-            }
-        });
-        generation = next;
-        changed.forEach(WriteTimes::published);
+        try {
+            written.forEach((cache, keys) -> {
+                WriteTimes times = cache.record(next, keys, updating.get(cache));
+                if (times != null) {
+                    changed.add(times);
+                }
+            });
+            generation = next;
+        } finally { // a write without a time would keep every later snapshot from storing its key
+            changed.forEach(WriteTimes::published);
+        }
     }
 
     /** The same for all entries in a namespace. */
@@ -131,7 +144,7 @@ public final class CacheClient {
             nextSweep.stop();
             pending.stop();
             poller.stopIfIdle();
-            caches.values().forEach(cache -> cache.subscription.stopRetrying());
+            caches.values().forEach(CacheState::stopRetrying);
             return forAll(cache -> cache.registration.leave());
         });
     }

@@ -25,6 +25,9 @@ final class CacheState {
     final CachePaths paths;
     final Subscription subscription;
     final Registration registration;
+    final OwnMarks ownMarks;
+    final SharedMarks sharedMarks;
+    final MarkRenewal markRenewal;
 
     /** Only cache objects and their entries keep it. Caches have no end, so the application may simply forget one. */
     WeakReference<WriteTimes> times = new WeakReference<>(null);
@@ -43,6 +46,9 @@ final class CacheState {
         this.paths = paths;
         this.subscription = new Subscription(this);
         this.registration = new Registration(this);
+        this.ownMarks = new OwnMarks(this);
+        this.sharedMarks = new SharedMarks(this);
+        this.markRenewal = new MarkRenewal(this);
     }
 
     Coherence open(long entriesMax, long timeoutMillis, LongSupplier clockNanos) {
@@ -70,7 +76,8 @@ final class CacheState {
     }
 
     /**
-     * Records writes for the client's next generation. Returns null if nobody reads the cache.
+     * Records writes for the client's next generation. Returns null if nobody reads the cache. It leaves out the items of the standing
+     * mark, which only concern earlier readers.
      *
      * @param nowUpdating null if that has not changed
      */
@@ -78,13 +85,16 @@ final class CacheState {
     WriteTimes record(long generation, CacheKeys written, @Nullable CacheKeys nowUpdating) {
         WriteTimes shared = times.get();
         if (shared != null) {
+            CacheKeys keys = written.without(CacheKeys.STANDING);
             // What was marked until now may have changed at any time.
-            shared.record(generation, marked.size() == 0 ? written : written.and(marked), updating);
+            shared.record(generation, marked.size() == 0 ? keys : keys.and(marked), updating);
         }
         if (nowUpdating != null) {
-            CacheKeys stripes = nowUpdating.only(WHOLE_STRIPES);
+            CacheKeys items = nowUpdating.without(CacheKeys.STANDING);
+            CacheKeys stripes = items.only(WHOLE_STRIPES);
+            // In this order, a load finds a marked key in one of the two, also when the list stops standing for all.
+            marked = items.only(WHOLE_STRIPES.negate());
             updating = stripes.size() == 0 ? NO_STRIPES : stripes.stripes();
-            marked = nowUpdating.only(WHOLE_STRIPES.negate());
         }
         return shared;
     }
@@ -102,6 +112,22 @@ final class CacheState {
                         ErrorCode.UNAVAILABLE,
                         Outcome.NOT_APPLIED,
                         "this process can't reach its cluster, so it can't invalidate keys of " + paths + ": " + why);
+    }
+
+    /** Whether the application has forgotten the cache, and the client has no work left for it. */
+    boolean isUnused() {
+        return times.refersTo(null)
+                && registration.isGone()
+                && !subscription.isAcquiring()
+                && ownMarks.isIdle()
+                && markRenewal.isIdle();
+    }
+
+    /** The client is closing. */
+    void stopRetrying() {
+        subscription.stopRetrying();
+        ownMarks.stop();
+        markRenewal.stop();
     }
 
     @Override

@@ -207,7 +207,7 @@ final class ChangePoller {
             } else if (subscription != null) {
                 written.put(subscription.cache, change.written());
                 updating.put(subscription.cache, change.updating());
-                if (change.written().has(CacheKeys.Kind.STRIPE)) {
+                if (change.written().without(CacheKeys.STANDING).has(CacheKeys.Kind.STRIPE)) {
                     client.tellOfOlderRelease("A writer has locked " + subscription.cache + ", as earlier releases do");
                 }
             }

@@ -1,10 +1,13 @@
 package io.whatnot.client.internal.coherence;
 
 import io.whatnot.client.Namespace;
+import io.whatnot.client.WhatnotException;
 import io.whatnot.core.model.CacheKeys;
 import io.whatnot.core.model.CachePaths;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * client ends its subscription.
  *
  * <p>To read, serve a stored {@link Entry} if it is current. Otherwise {@link #subscribe}, {@link #beginLoad}, load, and store the
- * filled entry, if you got one. To write, use a {@link WriteSet} or {@link #update}.
+ * filled entry, if you got one. To write, use a {@link WriteSet}, {@link #update} or {@link #mark}.
  */
 public final class Coherence {
     final CacheState cache;
@@ -113,9 +116,39 @@ public final class Coherence {
         cache.client.context.lock().run(() -> cache.needsMarks = true);
     }
 
-    /** Begins to mark keys and groups, at least one. All readers must {@linkplain #requireMarks require marks}. */
-    public Mark mark(CacheKeys keys) {
-        return cache.client.context.lock().get(() -> new Mark(cache, keys));
+    /**
+     * Begins to mark the keys and groups of a commit, at least one. All readers must {@linkplain #requireMarks require marks}.
+     *
+     * @param groups groups that cover all the keys. They are marked instead if this client has too many marks
+     * @param excludesOlderReaders whether readers of b1529a0a must also drop all their keys, and store nothing
+     */
+    public MarkedCommit mark(CacheKeys keys, Collection<Long> groups, boolean excludesOlderReaders) {
+        return cache.client.context.lock().get(() -> new MarkedCommit(cache, keys, groups, excludesOlderReaders));
+    }
+
+    /**
+     * Marks groups for at least half a {@linkplain Mark#TTL ttl}, for a change whose commit nobody reports. The future completes when
+     * no process serves or stores their keys. It does so where no user's code may run.
+     */
+    public CompletableFuture<Void> hide(Collection<Long> groups) {
+        return cache.client.context.lock().get(() -> {
+            WhatnotException refusal = cache.refusal();
+            return refusal != null
+                    ? CompletableFuture.failedFuture(refusal)
+                    : Mark.allReady(cache.sharedMarks.cover(groups, Mark.WAIT));
+        });
+    }
+
+    /**
+     * The same, but the half ttl begins when the writer has ended. The client keeps marking the groups also if the future fails.
+     *
+     * @param goesOn the same object for all changes of a writer. Any thread may ask it under the client lock, so it must be quick
+     */
+    public CompletableFuture<Void> hideWhile(Collection<Long> groups, BooleanSupplier goesOn) {
+        return cache.client.context.lock().get(() -> {
+            cache.markRenewal.add(groups, goesOn);
+            return hide(groups);
+        });
     }
 
     @Override

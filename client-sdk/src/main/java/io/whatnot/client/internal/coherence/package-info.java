@@ -8,8 +8,9 @@
  *   <li><b>Reading.</b> A {@link Subscription} holds a lease, and the {@link ChangePoller} asks the leader for the written keys. They
  *       go into {@link WriteTimes}, with which each {@link Entry} compares the beginning of its load.
  *   <li><b>Writing.</b> A {@link Broadcast} puts the keys of a {@link WriteSet} into the writer's {@link Registration}, and waits for
- *       the readers. What fails goes to {@link PendingInvalidations}. An {@link Update} also holds a lease during the change,
- *       and a {@link Mark} hides keys during a commit.
+ *       the readers. What fails goes to {@link PendingInvalidations}. An {@link Update} also holds a lease during the change.
+ *   <li><b>Marking.</b> A {@link Mark} hides keys during a {@link MarkedCommit}. {@link OwnMarks} limits and deletes those of single
+ *       commits. Other writes use {@link SharedMarks}, which the {@link MarkRenewal} keeps in force for long writers.
  *   <li><b>Beside earlier releases,</b> a writer takes a {@link StripeLock}, and a reader needs a {@link WritersWatch}.
  * </ul>
  */

@@ -1,7 +1,12 @@
 package io.whatnot.client.internal.coherence;
 
 import io.whatnot.core.model.CacheKeys;
+import java.util.AbstractMap;
 import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** What the simulation needs of a cache beyond its methods. */
 public final class CacheInsides {
@@ -10,6 +15,29 @@ public final class CacheInsides {
     /** Does what the garbage collector does when the application has forgotten the cache. */
     public static void forget(Coherence cache) {
         cache.cache.times.clear();
+    }
+
+    /** Records a key in one cache, and runs out of memory before the next cache of the same step. */
+    public static void runOutOfMemoryBetween(Coherence first, Coherence second, KeyHash key) {
+        Map<CacheState, CacheKeys> written = new LinkedHashMap<>();
+        written.put(first.cache, CacheKeys.of(key.asKey()));
+        written.put(second.cache, CacheKeys.of(key.asKey()));
+        Map<CacheState, CacheKeys> updating = new AbstractMap<>() {
+            @Override
+            public @Nullable CacheKeys get(Object cache) {
+                if (cache.equals(second.cache)) {
+                    throw new OutOfMemoryError("planted");
+                }
+                return null;
+            }
+
+            @Override
+            public Set<Map.Entry<CacheState, CacheKeys>> entrySet() {
+                return Set.of();
+            }
+        };
+        CacheClient client = first.cache.client;
+        client.context.lock().run(() -> client.drop(written, updating));
     }
 
     public static CacheKeys keys(Collection<KeyHash> keys) {
