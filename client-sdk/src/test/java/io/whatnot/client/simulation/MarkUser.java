@@ -174,7 +174,7 @@ final class MarkUser {
      * @param isCutOff whether the process will be cut off for longer than its marks last
      */
     void writeUnattended(long openNanos, boolean isCutOff, SplittableRandom dice) {
-        long commitNanos = openNanos + dice.nextLong(-2_000 * MILLI, COVERED_NANOS);
+        long commitNanos = openNanos + (dice.nextBoolean() ? -1_000 * MILLI : dice.nextLong(COVERED_NANOS));
         List<KeyHash> rows = List.of(QUIET_ROW);
         AtomicBoolean isOpen = new AtomicBoolean(true);
         after(0, () -> {
