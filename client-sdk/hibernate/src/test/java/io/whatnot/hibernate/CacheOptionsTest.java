@@ -39,6 +39,15 @@ final class CacheOptionsTest extends TwoInstances {
     }
 
     @Test
+    void anEntryThatNobodyReadsExpires() {
+        reader = start(readerClient, PREFIX + "regions.products.expire_after_access=500ms");
+        cached(TwoInstances::price);
+
+        until(() ->
+                reader.getStatistics().getDomainDataRegionStatistics("products").getElementCountInMemory() == 0);
+    }
+
+    @Test
     void withTheSizeZeroAnInstanceOnlyInvalidates() {
         writer = start(writerClient, PREFIX + "maximum_size=0");
         cached(TwoInstances::price);
@@ -57,6 +66,8 @@ final class CacheOptionsTest extends TwoInstances {
                         "unit",
                         "reader_timeout=1h",
                         "500ms to 20s",
+                        "replica_lag=2h",
+                        "0s to 1h",
                         "max_size=1",
                         "no such setting",
                         "namespace=shop",

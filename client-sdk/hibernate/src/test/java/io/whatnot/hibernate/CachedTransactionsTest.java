@@ -2,11 +2,14 @@ package io.whatnot.hibernate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.whatnot.hibernate.Model.Basket;
 import io.whatnot.hibernate.Model.Product;
 import io.whatnot.hibernate.Model.Shelf;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.sql.Savepoint;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -14,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
+import org.hibernate.StatelessSession;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,19 +86,20 @@ final class CachedTransactionsTest extends TwoInstances {
 
     @Test
     void withoutAutoCommitASnapshotCanBeOlderThanItsTransaction() {
-        isolation = Connection.TRANSACTION_SERIALIZABLE;
-        autoCommit = false;
-        reader = start(readerClient, "hibernate.connection.handling_mode=DELAYED_ACQUISITION_AND_HOLD");
-        reader.inSession(view -> {
-            sum(view);
-            setPrice(11);
-            cached(CachedTransactionsTest::sum);
-            view.beginTransaction();
-            assertThat(price(view)).isEqualTo(10);
-            view.getTransaction().commit();
-        });
+        try (HikariDataSource pool = poolWithoutAutoCommit()) {
+            reader = start(readerClient, pool, "hibernate.connection.handling_mode=DELAYED_ACQUISITION_AND_HOLD");
+            cached(session -> product(session, 2));
+            reader.inSession(view -> {
+                sum(view);
+                setPrice(11);
+                cluster.pass(Duration.ZERO);
+                view.beginTransaction();
+                assertThat(price(view)).isEqualTo(10);
+                view.getTransaction().commit();
+            });
 
-        assertThat(readersPrice()).isEqualTo(11);
+            assertThat(readersPrice()).isEqualTo(11);
+        }
     }
 
     @Test
@@ -207,6 +212,45 @@ final class CachedTransactionsTest extends TwoInstances {
 
             assertThat(session.find(Basket.class, 1L)).isNull();
         });
+    }
+
+    @Test
+    void aChildSessionThatFlushesAfterItsParentIsMarkedToo() {
+        Function<Session, Integer> colours =
+                session -> product(session, 2).colours.size();
+        cached(colours);
+        nextCommit.set(connection -> {
+            cluster.pass(Duration.ZERO);
+            assertThat(reader.fromTransaction(colours)).isZero();
+            connection.commit();
+        });
+        writer.inTransaction(
+                session -> product(session.sessionWithOptions().connection().openSession(), 2)
+                        .colours
+                        .add("blue"));
+
+        assertThat(reader.fromTransaction(colours)).isOne();
+    }
+
+    @Test
+    void aWriteOnAPassedConnectionStaysHiddenWhileItsSessionIsOpen() throws SQLException {
+        cached(TwoInstances::price);
+        try (Connection passed = database.getConnection()) {
+            passed.setAutoCommit(false);
+            try (StatelessSession batch =
+                    writer.withStatelessOptions().connection(passed).openStatelessSession()) {
+                Product product = batch.get(Product.class, 1L);
+                product.price = 11;
+                batch.update(product);
+                cluster.pass(Duration.ofMinutes(3));
+                assertThat(readersPrice()).isEqualTo(10);
+                passed.commit();
+            }
+        }
+        assertThat(readersPrice()).isEqualTo(11);
+
+        cluster.pass(Duration.ofMinutes(2));
+        assertThat(cached(TwoInstances::price)).isEqualTo(11);
     }
 
     @Test

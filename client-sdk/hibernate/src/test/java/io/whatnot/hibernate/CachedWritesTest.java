@@ -172,6 +172,10 @@ final class CachedWritesTest extends TwoInstances {
                         child.flush();
                     }
                 }),
+                write("child session that flushes at the commit", session -> {
+                    Session child = session.sessionWithOptions().connection().openSession();
+                    product(child, 1).colours.add("blue");
+                }),
                 Named.of("other tenant", factory -> {
                     try (Session session = factory.withOptions()
                             .tenantIdentifier((Object) "second")
@@ -242,6 +246,22 @@ final class CachedWritesTest extends TwoInstances {
                     cached(TwoInstances::price);
                     return isHit(Objects.requireNonNull(READS.get(name)));
                 });
+    }
+
+    @Test
+    void aWriteOfAnElementLeavesTheCollectionsOfOtherOwners() {
+        writer.inTransaction(session -> session.persist(Product.of(3, session.find(Shelf.class, 2L))));
+        cached(session -> productsOn(session, 1));
+        List<Consumer<Session>> writes = List.of(
+                session -> product(session, 3).price++,
+                session -> session.persist(Product.of(4, session.find(Shelf.class, 2L))),
+                session -> product(session, 3).shelf = null,
+                session -> session.remove(product(session, 4)));
+        for (Consumer<Session> write : writes) {
+            writer.inTransaction(write);
+
+            assertThat(isHit(session -> productsOn(session, 1))).isTrue();
+        }
     }
 
     @Test

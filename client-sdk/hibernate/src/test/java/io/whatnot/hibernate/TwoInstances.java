@@ -2,6 +2,7 @@ package io.whatnot.hibernate;
 
 import static org.awaitility.Awaitility.await;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.hibernate.Model.Basket;
 import io.whatnot.hibernate.Model.Coupon;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -50,6 +52,7 @@ abstract class TwoInstances {
     final NamespaceManager readerClient = cluster.client("reader");
     final NamespaceManager writerClient = cluster.client("writer");
     final AtomicReference<Commit> nextCommit = new AtomicReference<>();
+    final AtomicInteger isolationQuestions = new AtomicInteger();
     final JdbcDataSource database = new JdbcDataSource();
     private final List<SessionFactory> factories = new ArrayList<>();
     private Connection keepsDatabase;
@@ -104,6 +107,10 @@ abstract class TwoInstances {
 
     /** @param more as in a properties file */
     SessionFactory start(NamespaceManager client, String... more) {
+        return start(client, proxy(DataSource.class, database, "getConnection", this::connect), more);
+    }
+
+    SessionFactory start(NamespaceManager client, DataSource pool, String... more) {
         Configuration configuration = new Configuration()
                 .setProperty("hibernate.cache.region.factory_class", "whatnot")
                 .setProperty("hibernate.cache.use_query_cache", "true")
@@ -112,23 +119,35 @@ abstract class TwoInstances {
                 .setProperty("hibernate.session.events.log", "false")
                 .setProperty("hibernate.tenant_identifier_resolver", FirstTenant.class.getName());
         configuration.getProperties().put("hibernate.cache.whatnot.namespace", client.namespace("shop"));
-        configuration
-                .getProperties()
-                .put(
-                        "hibernate.connection.datasource",
-                        proxy(DataSource.class, database, "getConnection", this::connect));
         Stream.of(more).map(line -> line.split("=", 2)).forEach(parts -> configuration.setProperty(parts[0], parts[1]));
+        if (configuration.getProperty("hibernate.connection.url") == null) {
+            configuration.getProperties().put("hibernate.connection.datasource", pool);
+        }
         Model.CLASSES.forEach(configuration::addAnnotatedClass);
         SessionFactory factory = configuration.buildSessionFactory();
         factories.add(factory);
         return factory;
     }
 
+    /** It has one connection, whose transactions have snapshots. */
+    HikariDataSource poolWithoutAutoCommit() {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setDataSource(database);
+        pool.setAutoCommit(false);
+        pool.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
+        pool.setMaximumPoolSize(1);
+        return pool;
+    }
+
     private Connection connect() throws SQLException {
         Connection connection = database.getConnection();
         connection.setTransactionIsolation(isolation);
         connection.setAutoCommit(autoCommit);
-        return proxy(Connection.class, connection, "commit", () -> {
+        Connection counting = proxy(Connection.class, connection, "getTransactionIsolation", () -> {
+            isolationQuestions.incrementAndGet();
+            return connection.getTransactionIsolation();
+        });
+        return proxy(Connection.class, counting, "commit", () -> {
             Objects.<Commit>requireNonNullElse(nextCommit.getAndSet(null), Connection::commit)
                     .of(connection);
             return null;

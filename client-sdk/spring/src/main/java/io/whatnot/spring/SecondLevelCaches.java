@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.hibernate.cache.spi.CacheImplementor;
 import org.hibernate.cfg.CacheSettings;
@@ -38,6 +40,7 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
     private final Replicas replicas;
     private final boolean hasSpringsCaches;
     private final @Nullable Supplier<Namespace> standIn;
+    private final AtomicBoolean hasStarted = new AtomicBoolean();
 
     // By the names of their beans.
     private final Map<String, AbstractEntityManagerFactoryBean> coherent = new ConcurrentHashMap<>();
@@ -93,7 +96,21 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
                         wish + "whatnot.namespace is not set",
                         "Set the same namespace in all instances, such as whatnot.namespace=shop.");
             }
-            settings.put(CacheOptions.NAMESPACE, namespace);
+            settings.put(CacheOptions.NAMESPACE, new AfterStart(namespace, hasStarted));
+        }
+    }
+
+    /** Spring Data opens a session while it builds a repository, and the client may need a bean that waits for that repository. */
+    private record AfterStart(Supplier<Namespace> namespace, AtomicBoolean hasStarted)
+            implements Supplier<Namespace>, BooleanSupplier {
+        @Override
+        public Namespace get() {
+            return namespace.get();
+        }
+
+        @Override
+        public boolean getAsBoolean() {
+            return hasStarted.get();
         }
     }
 
@@ -131,6 +148,7 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
 
     @Override
     public void afterSingletonsInstantiated() {
+        hasStarted.set(true);
         coherent.forEach((name, unit) -> {
             for (String namespace : namespaceBeans()) {
                 beans.registerDependentBean(namespace, name); // beans may still write while they are destroyed

@@ -1,16 +1,21 @@
 package io.whatnot.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.whatnot.client.NamespaceManager;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
@@ -34,9 +39,14 @@ import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.orm.jpa.EntityManagerFactoryUtils;
+import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** An application that had another cache. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -110,6 +120,58 @@ final class MovingOverTest {
                             .count())
                     .isOne();
             assertThat(log).doesNotContain("Coherent caches ignore", "can serve entities");
+        });
+    }
+
+    /** Spring Data does so while it builds a repository. */
+    @Test
+    void theCustomizerMayNeedABeanThatOpensASession() {
+        withUnit(enabled, "whatnot")
+                .withUserConfiguration(WithRepository.class)
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    static final class WithRepository {
+        WithRepository(jakarta.persistence.EntityManagerFactory unit) {
+            unit.createEntityManager().close();
+        }
+
+        @org.springframework.context.annotation.Bean
+        WhatnotCustomizer options() {
+            return builder -> builder.name("shop");
+        }
+    }
+
+    @Test
+    void aFailureAfterTheCommitIsNoRollbackForSpring() {
+        withUnit(enabled, "whatnot").run(context -> {
+            jakarta.persistence.EntityManagerFactory unit =
+                    context.getBean(jakarta.persistence.EntityManagerFactory.class);
+            List<Integer> outcomes = new ArrayList<>();
+            Throwable failure = catchThrowable(() -> new TransactionTemplate(new JpaTransactionManager(unit))
+                    .executeWithoutResult(status -> {
+                        Session session = EntityManagerFactoryUtils.getTransactionalEntityManager(unit)
+                                .unwrap(Session.class);
+                        session.persist(new Country());
+                        session.getTransaction().registerSynchronization(new jakarta.transaction.Synchronization() {
+                            @Override
+                            public void beforeCompletion() {}
+
+                            @Override
+                            public void afterCompletion(int outcome) {
+                                context.getBean(NamespaceManager.class).close(); // before the cache releases its mark
+                            }
+                        });
+                        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                            @Override
+                            public void afterCompletion(int outcome) {
+                                outcomes.add(outcome);
+                            }
+                        });
+                    }));
+
+            assertThat(failure).hasMessageContaining("HAS COMMITTED");
+            assertThat(outcomes).containsExactly(TransactionSynchronization.STATUS_COMMITTED);
         });
     }
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,17 +22,21 @@ import org.jspecify.annotations.Nullable;
 public final class CacheOptions {
     static final String PREFIX = "hibernate.cache.whatnot.";
 
-    /** A {@link Namespace}, or a {@link Supplier} that the first session asks for one. */
+    /** A {@link Namespace}, or a {@link Supplier} that the first session asks for one. As a {@link BooleanSupplier} too, it can put that off. */
     public static final String NAMESPACE = PREFIX + "namespace";
 
     private static final Pattern OF_REGION =
-            Pattern.compile("(?:regions\\.(.+)\\.)?(maximum[-_]size|expire[-_]after[-_]write)");
+            Pattern.compile("(?:regions\\.(.+)\\.)?(maximum[-_]size|expire[-_]after[-_](write|access))");
     private static final Pattern OF_OTHER_PROVIDER = Pattern.compile(
             "(hibernate\\.(javax\\.cache|cache\\.(infinispan|hazelcast|redisson|ehcache))|net\\.sf\\.ehcache)\\..*");
     private static final String ALL_REGIONS = "";
     private static final Duration NEVER = ChronoUnit.FOREVER.getDuration();
 
     final Supplier<Namespace> namespace;
+
+    /** Until then, a session asks for it only when it uses the cache. */
+    final BooleanSupplier isNamespaceReady;
+
     volatile WaitLimit waitLimit = new WaitLimit(PREFIX + "waiting_max");
     boolean hasOwnWaitLimit;
     Duration readerTimeout = Duration.ofMillis(2_500);
@@ -39,9 +44,11 @@ public final class CacheOptions {
 
     private final Map<String, Long> sizes = new HashMap<>();
     private final Map<String, Duration> expiries = new HashMap<>();
+    private final Map<String, Duration> idleTimes = new HashMap<>();
 
     CacheOptions(Map<String, Object> settings) {
         this.namespace = namespaceOf(settings.get(NAMESPACE));
+        this.isNamespaceReady = settings.get(NAMESPACE) instanceof BooleanSupplier ready ? ready : () -> true;
         settings.forEach((name, value) -> {
             if (OF_OTHER_PROVIDER.matcher(name).matches()) {
                 CoherentRegionFactory.LOG.warn(
@@ -68,7 +75,7 @@ public final class CacheOptions {
         throw new CacheException(
                 NAMESPACE + " is "
                         + (value == null ? "not set" : "a " + value.getClass().getName())
-                        + ", but must be the object that NamespaceManager.namespace(name) returns. Pass it in the map of properties. In Spring Boot, set whatnot.namespace instead, which needs either whatnot-all or whatnot-spring-boot-starter; in a slice such as @DataJpaTest, add @ImportAutoConfiguration(WhatnotAutoConfiguration.class)");
+                        + ", but must be the object that NamespaceManager.namespace(name) returns. Pass it in the map of properties. In Spring Boot, set whatnot.namespace instead, which needs either whatnot-all or whatnot-spring-boot-starter");
     }
 
     private void set(String name, Object value) {
@@ -79,7 +86,8 @@ public final class CacheOptions {
             if (ofRegion.group(2).endsWith("size")) {
                 sizes.put(region, (long) count(text));
             } else {
-                expiries.put(region, text.equalsIgnoreCase("never") ? NEVER : duration(value));
+                (ofRegion.group(3).equals("write") ? expiries : idleTimes)
+                        .put(region, text.equalsIgnoreCase("never") ? NEVER : duration(value));
             }
             return;
         }
@@ -103,7 +111,7 @@ public final class CacheOptions {
             default ->
                 throw new IllegalArgumentException(
                         "there is no such setting. After " + PREFIX
-                                + " may follow namespace, reader_timeout, replica_lag, waiting_max, maximum_size and expire_after_write, the last two also after regions.NAME");
+                                + " may follow namespace, reader_timeout, replica_lag, waiting_max, maximum_size, expire_after_write and expire_after_access, the last three also after regions.NAME");
         }
     }
 
@@ -125,13 +133,18 @@ public final class CacheOptions {
     Caffeine<Object, Object> storeOf(String region) {
         Caffeine<Object, Object> store = Caffeine.newBuilder().maximumSize(sizeOf(region));
         Duration expiry = expiries.getOrDefault(region, expiries.getOrDefault(ALL_REGIONS, NEVER));
-        return expiry.equals(NEVER) ? store : store.expireAfterWrite(expiry);
+        Duration idle = idleTimes.getOrDefault(region, idleTimes.getOrDefault(ALL_REGIONS, NEVER));
+        if (!expiry.equals(NEVER)) {
+            store.expireAfterWrite(expiry);
+        }
+        return idle.equals(NEVER) ? store : store.expireAfterAccess(idle);
     }
 
     /** Those that have settings of their own. */
     Set<String> regions() {
         Set<String> names = new TreeSet<>(sizes.keySet());
         names.addAll(expiries.keySet());
+        names.addAll(idleTimes.keySet());
         names.remove(ALL_REGIONS);
         return names;
     }

@@ -2,13 +2,20 @@ package io.whatnot.hibernate.internal;
 
 import io.whatnot.cache.internal.WaitLimit;
 import io.whatnot.client.Namespace;
+import io.whatnot.hibernate.internal.admission.Admission;
+import io.whatnot.hibernate.internal.cluster.ClusterLink;
+import io.whatnot.hibernate.internal.invalidation.Dependents;
+import io.whatnot.hibernate.internal.region.DomainRegion;
+import io.whatnot.hibernate.internal.region.LocalRegion;
+import io.whatnot.hibernate.internal.region.QueryRegion;
+import io.whatnot.hibernate.internal.session.CacheServices;
+import io.whatnot.hibernate.internal.session.SessionContext;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
+import org.hibernate.boot.Metadata;
 import org.hibernate.boot.spi.SessionFactoryOptions;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.cfg.spi.DomainDataRegionBuildingContext;
@@ -20,6 +27,7 @@ import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.cache.spi.TimestampsRegion;
 import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.cfg.CacheSettings;
+import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.transaction.spi.TransactionCoordinatorBuilder;
@@ -34,11 +42,8 @@ public final class CoherentRegionFactory implements RegionFactory {
 
     private final List<LocalRegion> regions = new CopyOnWriteArrayList<>();
 
-    /** When a stateless session that did not name itself has last written each group. */
-    private final Map<Long, Long> anonymousWriteNanos = new ConcurrentHashMap<>();
-
     private volatile @Nullable CacheOptions options;
-    private volatile @Nullable Dependents dependents;
+    private volatile @Nullable CacheServices services;
     private volatile @Nullable ClusterLink cluster;
     private volatile @Nullable SessionFactoryImplementor owner;
     private String prefix = "";
@@ -58,13 +63,16 @@ public final class CoherentRegionFactory implements RegionFactory {
         prefix = settings.getCacheRegionPrefix() == null ? "" : settings.getCacheRegionPrefix() + ".";
     }
 
-    void serve(SessionFactoryImplementor factory) {
+    void serve(Metadata mapping, SessionFactoryImplementor factory) {
         if (owner != null && owner.isOpen()) {
             throw new CacheException(
                     "two session factories can't share Whatnot's second-level cache; build each with a service registry of its own");
         }
         owner = factory;
-        dependents = null;
+        Dependents dependents = new Dependents(mapping, factory); // first, because the admission changes the mapping
+        Admission admission =
+                new Admission(mapping, factory.getServiceRegistry().getService(ConnectionProvider.class));
+        services = new CacheServices(admission, dependents, this::cluster, options().replicaLag);
     }
 
     void warnOfUnknownRegions() {
@@ -85,21 +93,16 @@ public final class CoherentRegionFactory implements RegionFactory {
         cluster = null;
     }
 
-    CacheOptions options() {
+    private CacheOptions options() {
         return Objects.requireNonNull(options, "the region factory has not started");
     }
 
-    Dependents dependents() {
-        Dependents known = dependents;
-        if (known == null) {
-            known = new Dependents(Objects.requireNonNull(owner, "the session factory has not started"));
-            dependents = known;
-        }
-        return known;
+    private CacheServices services() {
+        return Objects.requireNonNull(services, "the session factory has not started");
     }
 
     /** The namespace may depend on the database's schema, and that on the session factory. So it is asked for late, and under no lock. */
-    ClusterLink cluster() {
+    private ClusterLink cluster() {
         ClusterLink known = cluster;
         return known != null ? known : connect(options().namespace.get());
     }
@@ -108,7 +111,8 @@ public final class CoherentRegionFactory implements RegionFactory {
         if (cluster == null) {
             cluster = new ClusterLink(
                     namespace,
-                    options(),
+                    options().readerTimeout,
+                    () -> options().waitLimit,
                     regions.stream()
                             .mapToLong(region -> options().sizeOf(region.getName()))
                             .sum());
@@ -128,41 +132,33 @@ public final class CoherentRegionFactory implements RegionFactory {
         return regions.stream().filter(DomainRegion.class::isInstance).toList();
     }
 
-    /** It may have committed already, or belong to any stateless transaction that is open. */
-    void anonymousWrite(Consumer<Changes> write) {
-        Changes changes = new Changes();
-        write.accept(changes);
-        changes.wholeGroups().forEach(group -> anonymousWriteNanos.compute(group, (same, before) -> System.nanoTime()));
-        cluster().hideForAWhile(changes);
-    }
-
-    void addAnonymousWritesSince(long nanos, Changes changes) {
-        anonymousWriteNanos.forEach((group, writtenNanos) -> {
-            if (writtenNanos - nanos >= 0) {
-                changes.addGroup(group);
-            }
-        });
-    }
-
     @Override
     public CacheTransactionSynchronization createTransactionContext(SharedSessionContractImplementor session) {
-        return new SessionContext(this, cluster(), session);
+        if (cluster == null && options().isNamespaceReady.getAsBoolean()) {
+            cluster(); // before the session begins, so that it can store its loads
+        }
+        return new SessionContext(services(), session);
     }
 
     @Override
     public DomainDataRegion buildDomainDataRegion(
             DomainDataRegionConfig config, DomainDataRegionBuildingContext context) {
-        return added(new DomainRegion(this, config));
+        return added(new DomainRegion(settingsOf(config.getRegionName()), config, context.getSessionFactory()));
     }
 
     @Override
     public QueryResultsRegion buildQueryResultsRegion(String name, SessionFactoryImplementor factory) {
-        return added(new QueryRegion(this, name));
+        return added(new QueryRegion(settingsOf(name)));
     }
 
     @Override
     public TimestampsRegion buildTimestampsRegion(String name, SessionFactoryImplementor factory) {
-        return new QueryRegion(this, name);
+        return new QueryRegion(settingsOf(name));
+    }
+
+    private LocalRegion.Settings settingsOf(String region) {
+        return new LocalRegion.Settings(
+                region, options().sizeOf(region), options().storeOf(region), this::services, this);
     }
 
     private <R extends LocalRegion> R added(R region) {

@@ -1,18 +1,25 @@
 package io.whatnot.hibernate.internal;
 
+import io.whatnot.hibernate.internal.region.NoTimestamps;
+import io.whatnot.hibernate.internal.session.PersistListener;
+import io.whatnot.hibernate.internal.session.RowListener;
+import io.whatnot.hibernate.internal.session.StatementListener;
 import java.util.Map;
 import org.hibernate.SessionFactory;
 import org.hibernate.SessionFactoryObserver;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
 import org.hibernate.boot.spi.BootstrapContext;
+import org.hibernate.cache.CacheException;
 import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.cache.spi.TimestampsCacheFactory;
 import org.hibernate.cfg.CacheSettings;
+import org.hibernate.engine.jdbc.mutation.spi.MutationExecutorService;
+import org.hibernate.engine.jdbc.spi.JdbcServices;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
-import org.hibernate.event.spi.EventType;
 import org.hibernate.integrator.spi.Integrator;
+import org.hibernate.service.Service;
 import org.hibernate.service.spi.ServiceContributor;
 import org.hibernate.service.spi.SessionFactoryServiceRegistry;
 import org.jspecify.annotations.Nullable;
@@ -22,15 +29,27 @@ import org.jspecify.annotations.Nullable;
  * none of two. So having this module on the class path changes nothing.
  */
 public final class WhatnotBootstrap implements ServiceContributor, Integrator {
+    /** With other forms of entries, a hit can differ from a load. The last would add nothing but a load before each deletion. */
+    private static final Map<String, Object> FIXED_SETTINGS = Map.of(
+            CacheSettings.QUERY_CACHE_LAYOUT,
+            "FULL",
+            CacheSettings.USE_STRUCTURED_CACHE,
+            "false",
+            CacheSettings.USE_DIRECT_REFERENCE_CACHE_ENTRIES,
+            "false",
+            CacheSettings.AUTO_EVICT_COLLECTION_CACHE,
+            "false");
+
     @Override
     public void contribute(StandardServiceRegistryBuilder registry) {
         if (isOurName(registry.getSettings().get(CacheSettings.CACHE_REGION_FACTORY))) {
-            TimestampsCacheFactory timestamps = (cache, region) -> new TableTimestamps(region);
+            TimestampsCacheFactory timestamps = (cache, region) -> new NoTimestamps(region);
             CoherentRegionFactory regions = new CoherentRegionFactory();
             registry.applySetting(CacheSettings.CACHE_REGION_FACTORY, regions);
             registry.applySetting(CacheSettings.QUERY_CACHE_FACTORY, timestamps);
-            registry.addInitiator(new StatementListener());
-            registry.addInitiator(new ForcedVersionListener(regions));
+            registry.applySettings(FIXED_SETTINGS);
+            registry.addInitiator(StatementListener.INITIATOR);
+            registry.addInitiator(RowListener.INITIATOR);
         } else if (registry.getSettings().entrySet().stream().anyMatch(WhatnotBootstrap::mentionsTheCache)) {
             CoherentRegionFactory.LOG.warn(
                     "The settings mention Whatnot's second-level cache, but it is not in use. It needs exactly {}=whatnot.",
@@ -51,11 +70,10 @@ public final class WhatnotBootstrap implements ServiceContributor, Integrator {
     @Override
     public void integrate(Metadata metadata, BootstrapContext context, SessionFactoryImplementor factory) {
         if (factory.getServiceRegistry().getService(RegionFactory.class) instanceof CoherentRegionFactory cache) {
-            cache.serve(factory);
-            EventListenerRegistry events = factory.getServiceRegistry().requireService(EventListenerRegistry.class);
-            new WriteListener(cache).appendTo(events);
-            events.getEventListenerGroup(EventType.POST_LOAD).appendListener(new ForcedVersionListener(cache));
-            CachedCollection.listenTo(events);
+            require(factory, JdbcServices.class, StatementListener.class);
+            require(factory, MutationExecutorService.class, RowListener.class);
+            cache.serve(metadata, factory);
+            PersistListener.addTo(factory.getServiceRegistry().requireService(EventListenerRegistry.class));
             factory.addObserver(new SessionFactoryObserver() {
                 private static final long serialVersionUID = 1;
 
@@ -64,6 +82,15 @@ public final class WhatnotBootstrap implements ServiceContributor, Integrator {
                     cache.warnOfUnknownRegions();
                 }
             });
+        }
+    }
+
+    private static void require(SessionFactoryImplementor factory, Class<? extends Service> role, Class<?> listener) {
+        Service found = factory.getServiceRegistry().requireService(role);
+        if (!listener.isInstance(found)) {
+            throw new CacheException("Whatnot's second-level cache sees writes through Hibernate's service "
+                    + role.getSimpleName() + ", but " + found.getClass().getName()
+                    + " has replaced it. Remove that service, or " + CacheSettings.CACHE_REGION_FACTORY);
         }
     }
 

@@ -1,0 +1,293 @@
+package io.whatnot.hibernate.internal.admission;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.hibernate.Hibernate;
+import org.hibernate.LockMode;
+import org.hibernate.LockOptions;
+import org.hibernate.StatelessSession;
+import org.hibernate.binder.internal.TenantIdBinder;
+import org.hibernate.boot.Metadata;
+import org.hibernate.cache.spi.entry.CacheEntry;
+import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
+import org.hibernate.engine.spi.CollectionKey;
+import org.hibernate.engine.spi.EntityHolder;
+import org.hibernate.engine.spi.LoadQueryInfluencers;
+import org.hibernate.engine.spi.PersistenceContext;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.generator.internal.TenantIdGeneration;
+import org.hibernate.mapping.PersistentClass;
+import org.hibernate.mapping.RootClass;
+import org.hibernate.metamodel.mapping.AttributeMappingsList;
+import org.hibernate.metamodel.mapping.CollectionPart;
+import org.hibernate.metamodel.mapping.internal.EmbeddedCollectionPart;
+import org.hibernate.metamodel.mapping.internal.EntityCollectionPart;
+import org.hibernate.persister.collection.CollectionPersister;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.query.spi.QueryOptions;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides what one session factory's cache stores and serves, by the mapping, the session, the origin of the load and the connection. Each
+ * method returns the reason against it, or null. The log has each mapping that is left out, and the first case of each other reason.
+ */
+public final class Admission {
+    private static final Logger LOG = LoggerFactory.getLogger("io.whatnot.hibernate");
+
+    /**
+     * What a transaction has read from.
+     *
+     * @param sinceNanos its data is no older
+     * @param committed must run if the commit returns
+     */
+    public record Snapshot(@Nullable Refusal refusal, long sinceNanos, Runnable committed) {
+        static Snapshot refused(Refusal why) {
+            return new Snapshot(why, 0, () -> {});
+        }
+    }
+
+    private final ConnectionRules connections;
+    private final Map<String, Refusal> byRole = new HashMap<>();
+    private final Set<String> withOneToOne = new HashSet<>();
+    private final Set<String> withTenant = new HashSet<>();
+    private final Set<Refusal> logged = ConcurrentHashMap.newKeySet();
+
+    /** Call it before Hibernate builds its persisters, because it turns their caching off where Hibernate itself would fail. */
+    public Admission(Metadata mapping, @Nullable ConnectionProvider pool) {
+        this.connections = new ConnectionRules(pool);
+        MappingRules rules = new MappingRules(mapping);
+        for (org.hibernate.mapping.Collection collection : mapping.getCollectionBindings()) {
+            if (collection.getCacheConcurrencyStrategy() != null) {
+                leaveOut(
+                        collection.getRole(), rules.of(collection), () -> collection.setCacheConcurrencyStrategy(null));
+            }
+        }
+        for (PersistentClass entity : mapping.getEntityBindings()) {
+            if (entity instanceof RootClass root && isCached(root)) {
+                if (MappingRules.valuesOf(root)
+                        .anyMatch(value -> value instanceof org.hibernate.mapping.OneToOne
+                                || (value instanceof org.hibernate.mapping.ManyToOne reference
+                                        && reference.isLogicalOneToOne()))) {
+                    withOneToOne.add(root.getEntityName());
+                }
+                if (MappingRules.hasTenant(root)) {
+                    withTenant.add(root.getEntityName());
+                }
+                leaveOut(
+                        root.getEntityName(),
+                        rules.of(root),
+                        () -> root.getSubclassClosure().forEach(each -> each.setCached(false)));
+            }
+        }
+    }
+
+    private static boolean isCached(RootClass root) {
+        return root.getNaturalIdCacheRegionName() != null
+                || root.getSubclassClosure().stream().anyMatch(PersistentClass::isCached);
+    }
+
+    private void leaveOut(String role, Stream<MappingRules.Finding> findings, Runnable turnOff) {
+        findings.max(Comparator.comparing(MappingRules.Finding::breaksHibernate))
+                .ifPresent(found -> {
+                    byRole.put(role, found.refusal());
+                    LOG.warn(
+                            "{} is not cached, because {}. The cause is {}.",
+                            role,
+                            found.refusal().reason(),
+                            found.place());
+                    if (found.breaksHibernate()) {
+                        turnOff.run();
+                    }
+                });
+    }
+
+    /** Takes an answer of the other methods, and logs its reason once. */
+    public boolean admits(String subject, @Nullable Refusal refusal) {
+        if (refusal != null && !byRole.containsKey(subject) && !logged.contains(refusal) && logged.add(refusal)) {
+            LOG.info(
+                    "A load of {} is not cached, because {}. Further loads with this reason are not logged.",
+                    subject,
+                    refusal.reason());
+        }
+        return refusal == null;
+    }
+
+    // ---- hits and loads alike
+
+    /** Also for its natural id. */
+    public @Nullable Refusal ofEntity(SharedSessionContractImplementor session, EntityPersister root) {
+        Refusal general = ofRole(session, root.getRootEntityName());
+        LoadQueryInfluencers active = session.getLoadQueryInfluencers();
+        if (general != null) {
+            return general;
+        } else if (session instanceof StatelessSession && withOneToOne.contains(root.getRootEntityName())) {
+            return Refusal.STATELESS;
+        }
+        return hasFilterOnKeys(active) && root.isAffectedByEnabledFilters(active, true) ? Refusal.FILTER : null;
+    }
+
+    /** The tenant is part of each key. */
+    private static boolean hasFilterOnKeys(LoadQueryInfluencers active) {
+        if (active.hasEnabledFilters()) {
+            for (String filter : active.getEnabledFilterNames()) {
+                if (!filter.equals(TenantIdBinder.FILTER_NAME)
+                        && active.getEnabledFilter(filter).isAppliedToLoadByKey()) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Hibernate sees only to the collection's own filters. But a hit loads the elements by their keys. */
+    public @Nullable Refusal ofCollection(SharedSessionContractImplementor session, CollectionPersister collection) {
+        Refusal general = ofRole(session, collection.getRole());
+        LoadQueryInfluencers active = session.getLoadQueryInfluencers();
+        if (general != null || !hasFilterOnKeys(active)) {
+            return general;
+        }
+        CollectionPart element = collection.getAttributeMapping().getElementDescriptor();
+        boolean isFiltered = element instanceof EntityCollectionPart entity
+                ? entity.getAssociatedEntityMappingType().isAffectedByEnabledFilters(active, true)
+                : element instanceof EmbeddedCollectionPart;
+        return isFiltered ? Refusal.FILTER : null;
+    }
+
+    private @Nullable Refusal ofRole(SharedSessionContractImplementor session, String role) {
+        Refusal mapped = byRole.get(role);
+        if (mapped != null) {
+            return mapped;
+        }
+        LoadQueryInfluencers active = session.getLoadQueryInfluencers();
+        return active.hasEnabledFetchProfiles()
+                        || active.getEffectiveEntityGraph().getGraph() != null
+                ? Refusal.FETCH_PLAN
+                : ofSession(session);
+    }
+
+    public @Nullable Refusal ofQuery(SharedSessionContractImplementor session, SqlText sql, QueryOptions options) {
+        LockOptions locks = options.getLockOptions();
+        if (sql.writes() || sql.locks() || (locks != null && locks.findGreatestLockMode() != LockMode.NONE)) {
+            return Refusal.WRITING_QUERY;
+        }
+        return sql.isChanging() ? Refusal.CHANGING_QUERY : ofSession(session);
+    }
+
+    private static @Nullable Refusal ofSession(SharedSessionContractImplementor session) {
+        if (ConnectionRules.isPassed(session)) {
+            return Refusal.PASSED_CONNECTION;
+        }
+        return Getters.ifPresent(session.getLoadQueryInfluencers(), "getTemporalIdentifier") == null
+                ? null
+                : Refusal.HISTORY;
+    }
+
+    // ---- hits
+
+    /** The rows of entities that a session has removed are still there, but a hit would treat them otherwise than a load does. */
+    public boolean isRemoving(SharedSessionContractImplementor session) {
+        return session instanceof SessionImplementor stateful
+                && stateful.getActionQueue().numberOfDeletions() > 0;
+    }
+
+    /**
+     * Whether Hibernate can use this entry. It would spoil an entity of another class than it has asked for, or one whose row it is reading.
+     *
+     * @param asked the class that the session wants
+     */
+    public boolean fits(SharedSessionContractImplementor session, EntityPersister asked, Object id, CacheEntry entry) {
+        if (!asked.isSubclassEntityName(entry.getSubclass())) {
+            return false;
+        }
+        PersistenceContext entities = session.getPersistenceContextInternal();
+        EntityHolder holder =
+                entities.isLoadFinished() ? null : entities.getEntityHolder(session.generateEntityKey(id, asked));
+        return holder == null || holder.getEntityInitializer() == null;
+    }
+
+    // ---- loads
+
+    public @Nullable Refusal ofEntityFrom(
+            Origin origin, SharedSessionContractImplementor session, EntityPersister root, Object id) {
+        return switch (origin) {
+            case LOADER, QUERY ->
+                withTenant.contains(root.getRootEntityName())
+                                && !isOfTenant(
+                                        session,
+                                        session.getPersistenceContextInternal()
+                                                .getEntity(session.generateEntityKey(id, root)))
+                        ? Refusal.OTHER_TENANT
+                        : null;
+            case QUERY_WITH_GRAPH -> Refusal.FETCH_PLAN;
+            case NATIVE_QUERY -> Refusal.NATIVE_QUERY;
+            case UNSEEN -> Refusal.STREAM;
+        };
+    }
+
+    /** Hibernate filters neither collections nor joins by the tenant. */
+    private static boolean isOfTenant(SharedSessionContractImplementor session, @Nullable Object loaded) {
+        if (loaded == null || !Hibernate.isInitialized(loaded)) {
+            return false;
+        }
+        Object entity = Hibernate.unproxy(loaded);
+        AttributeMappingsList attributes =
+                session.getEntityPersister(null, entity).getAttributeMappings();
+        for (int i = 0; i < attributes.size(); i++) {
+            if (attributes.get(i).getGenerator() instanceof TenantIdGeneration) {
+                return Objects.equals(attributes.get(i).getValue(entity), session.getTenantIdentifierValue());
+            }
+        }
+        return false;
+    }
+
+    /** Hibernate offers a collection while it reads its rows, or after a loader has found none. */
+    public @Nullable Refusal ofCollectionFrom(
+            Origin origin,
+            SharedSessionContractImplementor session,
+            CollectionPersister persister,
+            CollectionKey key,
+            PersistentCollection<?> loaded) {
+        if (loaded.isDirty()) {
+            return Refusal.CHANGED_COLLECTION;
+        } else if (loaded.empty() && session.getLoadQueryInfluencers().effectiveSubselectFetchEnabled(persister)) {
+            return Refusal.EMPTY_SUBSELECT;
+        }
+        boolean hasRows = !loaded.empty()
+                || session.getPersistenceContextInternal().getLoadContexts().findLoadingCollectionEntry(key) != null;
+        if (hasRows && origin != Origin.LOADER) {
+            return Refusal.PART_OF_COLLECTION;
+        }
+        if (persister.getAttributeMapping().getElementDescriptor() instanceof EntityCollectionPart element
+                && withTenant.contains(element.getAssociatedEntityMappingType()
+                        .getEntityPersister()
+                        .getRootEntityName())) {
+            for (Iterator<?> entries = loaded.entries(persister); entries.hasNext(); ) {
+                if (!isOfTenant(session, loaded.getElement(entries.next()))) {
+                    return Refusal.OTHER_TENANT;
+                }
+            }
+        }
+        return null;
+    }
+
+    /** @param isFresh whether the session has got its connection for this load */
+    public @Nullable Refusal withoutTransaction(SharedSessionContractImplementor session, boolean isFresh) {
+        return connections.withoutTransaction(session, isFresh);
+    }
+
+    /** @param sessionNanos when the session began or last committed */
+    public Snapshot beforeCommit(SharedSessionContractImplementor session, long sessionNanos) {
+        return connections.beforeCommit(session, sessionNanos);
+    }
+}

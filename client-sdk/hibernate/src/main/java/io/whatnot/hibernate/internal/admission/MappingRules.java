@@ -1,0 +1,235 @@
+package io.whatnot.hibernate.internal.admission;
+
+import java.io.Serializable;
+import java.sql.Blob;
+import java.sql.Clob;
+import java.util.Calendar;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.hibernate.binder.internal.TenantIdBinder;
+import org.hibernate.boot.Metadata;
+import org.hibernate.mapping.BasicValue;
+import org.hibernate.mapping.Collection;
+import org.hibernate.mapping.Column;
+import org.hibernate.mapping.Component;
+import org.hibernate.mapping.Formula;
+import org.hibernate.mapping.IndexedCollection;
+import org.hibernate.mapping.ManyToOne;
+import org.hibernate.mapping.OneToMany;
+import org.hibernate.mapping.OneToOne;
+import org.hibernate.mapping.PersistentClass;
+import org.hibernate.mapping.Property;
+import org.hibernate.mapping.RootClass;
+import org.hibernate.mapping.ToOne;
+import org.hibernate.mapping.Value;
+import org.hibernate.type.CustomType;
+import org.jspecify.annotations.Nullable;
+
+/** The kinds of mapping for which a hit is known to equal a load. The differential test has each of them. */
+final class MappingRules {
+    /** @param place the attribute, entity or collection that is the cause */
+    record Finding(Refusal refusal, String place) {
+        /** Hibernate fails when it makes such an entry, before the cache could refuse it. */
+        boolean breaksHibernate() {
+            return refusal == Refusal.LARGE_OBJECT || refusal == Refusal.NOT_SERIALIZABLE;
+        }
+    }
+
+    private static final Set<Class<?>> COLLECTIONS = Set.of(
+            org.hibernate.mapping.Set.class,
+            org.hibernate.mapping.Bag.class,
+            org.hibernate.mapping.List.class,
+            org.hibernate.mapping.Map.class);
+    private static final List<Class<?>> MUTABLE =
+            List.of(java.util.Collection.class, Map.class, Date.class, Calendar.class, Appendable.class);
+
+    private final Metadata mapping;
+
+    MappingRules(Metadata mapping) {
+        this.mapping = mapping;
+    }
+
+    /** Covers the subclasses too, because they share the root's entries. */
+    Stream<Finding> of(RootClass root) {
+        String name = root.getEntityName();
+        return Stream.of(
+                        when(
+                                root.getClassName() == null || root.getTable().getRowId() != null || hasHistory(root),
+                                Refusal.UNKNOWN_MAPPING,
+                                name),
+                        when(
+                                !isPlain(root.getIdentifier())
+                                        || (root.getIdentifierMapper() != null && !isPlain(root.getIdentifierMapper())),
+                                Refusal.REFERENCE_IN_ID,
+                                name),
+                        when(
+                                !hasTenant(root)
+                                        && valuesOf(root)
+                                                .anyMatch(value -> value instanceof ToOne reference
+                                                        && hasTenant(mapping.getEntityBinding(
+                                                                reference.getReferencedEntityName()))),
+                                Refusal.REFERENCE_TO_TENANT,
+                                name),
+                        ofSql(root.getWhere(), name),
+                        root.getDiscriminator() == null
+                                ? Stream.<Finding>empty()
+                                : ofColumns(root.getDiscriminator(), name),
+                        root.getSubclassClosure().stream().flatMap(this::ofClass))
+                .flatMap(findings -> findings);
+    }
+
+    private static boolean isPlain(Value id) {
+        return id instanceof Component parts
+                ? parts.getProperties().stream().allMatch(part -> isPlain(part.getValue()))
+                : id instanceof BasicValue;
+    }
+
+    private Stream<Finding> ofClass(PersistentClass entity) {
+        String name = entity.getEntityName();
+        return Stream.concat(
+                when(entity.getLoaderName() != null || entity.getTable().isSubselect(), Refusal.OWN_SQL, name),
+                ofProperties(entity.getPropertyClosure(), name, true));
+    }
+
+    /** With those of its subclasses and embeddables. */
+    static Stream<Value> valuesOf(RootClass root) {
+        return root.getSubclassPropertyClosure().stream().flatMap(property -> flattened(property.getValue()));
+    }
+
+    private static Stream<Value> flattened(Value value) {
+        return value instanceof Component embedded
+                ? embedded.getProperties().stream().flatMap(part -> flattened(part.getValue()))
+                : Stream.of(value);
+    }
+
+    static boolean hasTenant(PersistentClass entity) {
+        return entity.getRootClass().getSubclassClosure().stream()
+                .<Object>flatMap(each -> each.getFilters().stream())
+                .anyMatch(filter -> TenantIdBinder.FILTER_NAME.equals(Getters.ifPresent(filter, "getName")));
+    }
+
+    Stream<Finding> of(Collection collection) {
+        String role = collection.getRole();
+        boolean isKnown = COLLECTIONS.contains(collection.getClass())
+                && collection.getTypeName() == null
+                && !collection.isExtraLazy()
+                && !hasHistory(collection);
+        Value index = collection instanceof IndexedCollection indexed ? indexed.getIndex() : null;
+        return Stream.of(
+                        when(collection.isArray(), Refusal.ARRAY, role),
+                        when(
+                                !isKnown || (index != null && !(index instanceof BasicValue)),
+                                Refusal.UNKNOWN_MAPPING,
+                                role),
+                        when(collection.getReferencedPropertyName() != null, Refusal.UNIQUE_KEY, role),
+                        when(
+                                collection.getLoaderName() != null
+                                        || collection.getCollectionTable().isSubselect(),
+                                Refusal.OWN_SQL,
+                                role),
+                        Stream.of(
+                                        collection.getWhere(),
+                                        collection.getManyToManyWhere(),
+                                        collection.getOrderBy(),
+                                        collection.getManyToManyOrdering())
+                                .flatMap(sql -> ofSql(sql, role)),
+                        index == null ? Stream.<Finding>empty() : ofValue(index, role, false),
+                        ofElement(collection.getElement(), role))
+                .flatMap(findings -> findings);
+    }
+
+    private Stream<Finding> ofElement(Value element, String role) {
+        if (element instanceof OneToMany child) {
+            return Stream.concat(
+                    when(child.isIgnoreNotFound(), Refusal.UNKNOWN_MAPPING, role),
+                    ofEntityElement(child.getReferencedEntityName(), role));
+        } else if (element instanceof ManyToOne target) {
+            return Stream.of(
+                            when(target.isIgnoreNotFound(), Refusal.UNKNOWN_MAPPING, role),
+                            ofValue(target, role, true),
+                            ofEntityElement(target.getReferencedEntityName(), role))
+                    .flatMap(findings -> findings);
+        }
+        return ofValue(element, role, false);
+    }
+
+    private Stream<Finding> ofEntityElement(String name, String role) {
+        PersistentClass entity = mapping.getEntityBinding(name);
+        return when(
+                !entity.isCached() || of(entity.getRootClass()).findAny().isPresent(), Refusal.UNCACHED_ELEMENTS, role);
+    }
+
+    private Stream<Finding> ofProperties(List<Property> properties, String owner, boolean followsTargets) {
+        return properties.stream()
+                .filter(property -> !property.isSynthetic())
+                .flatMap(property -> ofValue(property.getValue(), owner + "." + property.getName(), followsTargets));
+    }
+
+    /** @param followsTargets whether a write that hides a referenced entity drops the entry */
+    private Stream<Finding> ofValue(Value value, String place, boolean followsTargets) {
+        if (value instanceof BasicValue basic) {
+            return Stream.concat(ofBasic(basic, place), ofColumns(value, place));
+        } else if (value instanceof Component embedded) {
+            return Stream.concat(
+                    when(
+                            embedded.isDynamic() || embedded.isPolymorphic() || embedded.getAggregateColumn() != null,
+                            Refusal.UNKNOWN_MAPPING,
+                            place),
+                    ofProperties(embedded.getProperties(), place, followsTargets));
+        } else if (value instanceof ManyToOne reference) {
+            RootClass target = mapping.getEntityBinding(reference.getReferencedEntityName())
+                    .getRootClass();
+            boolean canBeHidden =
+                    reference.isIgnoreNotFound() || target.getWhere() != null || target.getSoftDeleteColumn() != null;
+            return Stream.of(
+                            when(!reference.isReferenceToPrimaryKey(), Refusal.UNIQUE_KEY, place),
+                            when(canBeHidden && !followsTargets, Refusal.UNKNOWN_MAPPING, place),
+                            ofSql(target.getWhere(), place),
+                            ofColumns(value, place))
+                    .flatMap(findings -> findings);
+        } else if (value instanceof Collection collection && collection.isArray()) {
+            return when(true, Refusal.ARRAY, place);
+        }
+        // An entry has nothing of these two. Hibernate loads them when it needs them.
+        return when(!(value instanceof OneToOne || value instanceof Collection), Refusal.UNKNOWN_MAPPING, place);
+    }
+
+    private static Stream<Finding> ofBasic(BasicValue value, String place) {
+        Class<?> type = value.getType().getReturnedClass();
+        if (Blob.class.isAssignableFrom(type) || Clob.class.isAssignableFrom(type)) {
+            return when(true, Refusal.LARGE_OBJECT, place);
+        } else if (value.getType().isMutable()) {
+            return Stream.empty();
+        } else if (type.isArray() || MUTABLE.stream().anyMatch(mutable -> mutable.isAssignableFrom(type))) {
+            return when(true, Refusal.SHARED_VALUE, place);
+        }
+        boolean isSerializable = type.isPrimitive()
+                || Serializable.class.isAssignableFrom(type)
+                || value.getType() instanceof CustomType;
+        return when(!isSerializable, Refusal.NOT_SERIALIZABLE, place);
+    }
+
+    private static Stream<Finding> ofColumns(Value value, String place) {
+        return value.getSelectables().stream()
+                .flatMap(part -> ofSql(
+                        part instanceof Formula formula ? formula.getFormula() : ((Column) part).getCustomRead(),
+                        place));
+    }
+
+    private static Stream<Finding> ofSql(@Nullable String fragment, String place) {
+        return when(fragment != null && !SqlText.of(fragment).readsOnlyItsRow(), Refusal.OWN_SQL, place);
+    }
+
+    /** Hibernate 7.4 has temporal and audited mappings. */
+    private static boolean hasHistory(Object entityOrCollection) {
+        return Getters.ifPresent(entityOrCollection, "getStateManagementType") instanceof Class<?> type
+                && !type.getSimpleName().matches("(Standard|SoftDelete)StateManagement");
+    }
+
+    private static Stream<Finding> when(boolean isFound, Refusal refusal, String place) {
+        return isFound ? Stream.of(new Finding(refusal, place)) : Stream.empty();
+    }
+}

@@ -1,0 +1,57 @@
+package io.whatnot.hibernate.internal.admission;
+
+/** Why something is left to the database. Each text completes the sentence "It is not cached, because ...". */
+public enum Refusal {
+    // ---- by the mapping
+    UNKNOWN_MAPPING("it has a kind of mapping that the cache is not known to be right for"),
+    LARGE_OBJECT("Hibernate can't copy a Blob or a Clob. Map it as byte[] or String"),
+    NOT_SERIALIZABLE("Hibernate can't cache an immutable value that is not Serializable"),
+    SHARED_VALUE("Hibernate takes this mutable value for immutable, so all sessions would share one object"),
+    ARRAY("Hibernate can lose the elements of an array if it or its owner is cached. Map it as a List"),
+    OWN_SQL(
+            "its SQL may read more than the row: it has a subquery, the time, or a function that the cache does not know"),
+    UNIQUE_KEY("it refers to a column other than the id"),
+    REFERENCE_IN_ID("its id has a reference, whose target a hit would load. Map that with @MapsId"),
+    REFERENCE_TO_TENANT("all tenants share it, but it refers to the row of one"),
+    UNCACHED_ELEMENTS("its elements are not cached, so a hit would need a statement for each"),
+
+    // ---- by the session
+    FILTER("a filter applies to it"),
+    FETCH_PLAN("an entity graph or a fetch profile applies, which a hit would ignore"),
+    STATELESS("a stateless session would get no one-to-one from a hit"),
+    HISTORY("the session reads the past"),
+
+    // ---- by the origin of the load
+    NATIVE_QUERY("a native query has loaded it, which may return what a load by id would not"),
+    STREAM("a stream, a scroll or a stored procedure has loaded it"),
+    OTHER_TENANT("it has a row of another tenant, which a load by id would not return"),
+    PART_OF_COLLECTION("a query has fetched it, which may leave out elements"),
+    CHANGED_COLLECTION("the session has changed it"),
+    EMPTY_SUBSELECT("a subselect leaves a collection empty if it no longer finds the owner"),
+
+    // ---- by the query
+    WRITING_QUERY("the query locks or writes rows"),
+    CHANGING_QUERY("the query asks for the time, a random value or a sequence"),
+    UNKNOWN_ARGUMENT("the cache can't compare an argument of the query"),
+    UNKNOWN_RESULT("the cache can't copy a value of its result, or its layout is shallow"),
+
+    // ---- by the connection
+    PASSED_CONNECTION(
+            "the application has passed a connection to the session, which may have a transaction of any age"),
+    NO_AUTO_COMMIT(
+            "it was loaded outside a transaction and without auto-commit. Use a transaction, or turn on auto-commit in the pool or by hibernate.connection.autocommit=true"),
+    DIRTY_READS("its transaction has the isolation READ UNCOMMITTED"),
+    OLD_SNAPSHOT(
+            "its connection came without auto-commit and may have had an old snapshot. The next transaction on that connection will store its loads"),
+    FAILED_TRANSACTION("a statement of its transaction has failed, or its connection has");
+
+    private final String reason;
+
+    Refusal(String reason) {
+        this.reason = reason;
+    }
+
+    String reason() {
+        return reason;
+    }
+}

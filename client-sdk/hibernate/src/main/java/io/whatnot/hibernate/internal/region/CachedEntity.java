@@ -1,0 +1,86 @@
+package io.whatnot.hibernate.internal.region;
+
+import io.whatnot.hibernate.internal.admission.Refusal;
+import io.whatnot.hibernate.internal.cluster.Changes;
+import io.whatnot.hibernate.internal.session.SessionContext;
+import java.util.stream.LongStream;
+import org.hibernate.cache.cfg.spi.DomainDataCachingConfig;
+import org.hibernate.cache.internal.DefaultCacheKeysFactory;
+import org.hibernate.cache.spi.access.EntityDataAccess;
+import org.hibernate.cache.spi.access.SoftLock;
+import org.hibernate.cache.spi.entry.CacheEntry;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.persister.entity.EntityPersister;
+import org.jspecify.annotations.Nullable;
+
+/** The entities with one root. Each lasts until its row is written. */
+final class CachedEntity extends CachedRole implements EntityDataAccess {
+    CachedEntity(DomainRegion region, DomainDataCachingConfig config, SessionFactoryImplementor factory) {
+        super(region, config, factory);
+    }
+
+    private EntityPersister entity() {
+        return factory.getMappingMetamodel().getEntityDescriptor(name);
+    }
+
+    @Override
+    public Object generateCacheKey(
+            Object id, EntityPersister persister, SessionFactoryImplementor same, @Nullable String tenant) {
+        return new Key(id, persister, DefaultCacheKeysFactory.staticCreateEntityKey(id, persister, factory, tenant));
+    }
+
+    @Override
+    @Nullable
+    Refusal refusal(SharedSessionContractImplementor session) {
+        return admission.ofEntity(session, entity());
+    }
+
+    @Override
+    boolean admits(SharedSessionContractImplementor session, Key key, Object value) {
+        return admission.admits(
+                name, admission.ofEntityFrom(SessionContext.of(session).origin(), session, key.entity(), key.id()));
+    }
+
+    @Override
+    boolean fits(SharedSessionContractImplementor session, Key key, Object value) {
+        return admission.fits(session, key.entity(), key.id(), (CacheEntry) value);
+    }
+
+    @Override
+    LongStream itemsOf(SharedSessionContractImplementor session, Key key, Object value) {
+        return itemsOfRow(session, entity(), key.id(), getCacheKeyId(key));
+    }
+
+    @Override
+    void addDependents(Changes changes) {
+        region.services().dependents().addOtherReaders(entity(), changes);
+    }
+
+    @Override
+    public boolean insert(SharedSessionContractImplementor session, Object key, Object value, Object version) {
+        return false;
+    }
+
+    @Override
+    public boolean afterInsert(SharedSessionContractImplementor session, Object key, Object value, Object version) {
+        return false;
+    }
+
+    @Override
+    public boolean update(
+            SharedSessionContractImplementor session, Object key, Object value, Object version, Object previous) {
+        return false;
+    }
+
+    @Override
+    public boolean afterUpdate(
+            SharedSessionContractImplementor session,
+            Object key,
+            Object value,
+            Object version,
+            Object previous,
+            SoftLock lock) {
+        return false;
+    }
+}

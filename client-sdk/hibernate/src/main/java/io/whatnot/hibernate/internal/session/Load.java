@@ -1,0 +1,18 @@
+package io.whatnot.hibernate.internal.session;
+
+import io.whatnot.client.internal.coherence.Entry;
+
+/**
+ * A value that a session has loaded.
+ *
+ * @param items the hashes of all that it depends on
+ */
+public record Load(Entry<Object> entry, long[] items) {
+    /** Where loads go when they are known to be committed data. */
+    public interface Store {
+        /** A transaction keeps no more than so many for it. */
+        long capacity();
+
+        void store(Object key, Load load);
+    }
+}

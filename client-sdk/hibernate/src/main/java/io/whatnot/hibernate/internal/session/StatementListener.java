@@ -1,0 +1,188 @@
+package io.whatnot.hibernate.internal.session;
+
+import io.whatnot.hibernate.internal.admission.Getters;
+import io.whatnot.hibernate.internal.admission.Origin;
+import io.whatnot.hibernate.internal.admission.SqlText;
+import io.whatnot.hibernate.internal.cluster.Hashes;
+import io.whatnot.hibernate.internal.invalidation.Dependents;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.hibernate.boot.registry.StandardServiceInitiator;
+import org.hibernate.engine.jdbc.internal.JdbcServicesImpl;
+import org.hibernate.engine.jdbc.spi.JdbcServices;
+import org.hibernate.graph.spi.AppliedGraph;
+import org.hibernate.service.spi.ServiceRegistryImplementor;
+import org.hibernate.sql.exec.internal.JdbcSelectExecutorStandardImpl;
+import org.hibernate.sql.exec.internal.StandardJdbcMutationExecutor;
+import org.hibernate.sql.exec.spi.ExecutionContext;
+import org.hibernate.sql.exec.spi.JdbcMutationExecutor;
+import org.hibernate.sql.exec.spi.JdbcOperation;
+import org.hibernate.sql.exec.spi.JdbcParameterBindings;
+import org.hibernate.sql.exec.spi.JdbcSelectExecutor;
+import org.hibernate.sql.results.jdbc.internal.JdbcValuesMappingProducerStandard;
+import org.hibernate.sql.results.spi.ResultsConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sees each query and each bulk or native statement. Hibernate's own report of writes leaves out join tables, and for stateless sessions
+ * all tables. And it does not tell a cache where a load comes from.
+ */
+@SuppressWarnings("serial") // Hibernate serializes a session factory by its name
+public final class StatementListener extends JdbcServicesImpl {
+    /** Installs it in place of Hibernate's own service. */
+    public static final StandardServiceInitiator<JdbcServices> INITIATOR = new StandardServiceInitiator<>() {
+        @Override
+        public Class<JdbcServices> getServiceInitiated() {
+            return JdbcServices.class;
+        }
+
+        @Override
+        public JdbcServices initiateService(Map<String, Object> settings, ServiceRegistryImplementor registry) {
+            return new StatementListener(registry);
+        }
+    };
+
+    /** All its other methods end in those that take a creator of statements. */
+    private static final JdbcSelectExecutor SELECTS =
+            Interception.of(JdbcSelectExecutor.class, (proxy, method, arguments) -> {
+                if (method.getName().equals("executeQuery")
+                        && arguments[arguments.length - 2] instanceof JdbcSelectExecutor.StatementCreator) {
+                    return select(method, arguments);
+                }
+                return method.isDefault()
+                        ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                        : proceed(method, arguments);
+            });
+
+    private StatementListener(ServiceRegistryImplementor registry) {
+        super(registry);
+    }
+
+    @Override
+    public JdbcMutationExecutor getJdbcMutationExecutor() {
+        return (statement, parameters, prepare, check, execution) -> {
+            SessionContext context = SessionContext.ifCached(execution.getSession());
+            if (context != null) {
+                noteWrite(context, statement.getAffectedTableNames(), Set.of());
+            }
+            return StandardJdbcMutationExecutor.INSTANCE.execute(statement, parameters, prepare, check, execution);
+        };
+    }
+
+    /** A statement that names no table may write any. */
+    private static void noteWrite(SessionContext context, @Nullable Set<String> tables, Set<String> words) {
+        Dependents dependents = context.services.dependents();
+        context.writes(changes -> {
+            if (tables == null || tables.isEmpty()) {
+                changes.addGroup(Hashes.EVERYTHING);
+            } else {
+                dependents.addTables(dependents.tablesOf(tables, words), changes);
+            }
+        });
+    }
+
+    @Override
+    public JdbcSelectExecutor getJdbcSelectExecutor() {
+        return SELECTS;
+    }
+
+    private static @Nullable Object select(Method method, @Nullable Object[] arguments) throws Throwable {
+        JdbcOperation statement = (JdbcOperation) Objects.requireNonNull(arguments[0]);
+        ExecutionContext execution = (ExecutionContext) Objects.requireNonNull(arguments[2]);
+        SessionContext context = SessionContext.ifCached(execution.getSession());
+        if (context == null) {
+            return proceed(method, arguments);
+        }
+        Origin outer = context.origin;
+        CachedQuery outerQuery = context.query;
+        if (outer == Origin.UNSEEN) {
+            context.hasFreshConnection = !execution
+                    .getSession()
+                    .getJdbcCoordinator()
+                    .getLogicalConnection()
+                    .isPhysicallyConnected();
+        }
+        try {
+            context.origin = originOf(statement, execution);
+            context.query = null;
+            return context.origin == Origin.LOADER
+                    ? proceed(method, arguments)
+                    : query(context, statement, execution, method, arguments);
+        } finally {
+            context.origin = outer;
+            context.query = outerQuery;
+        }
+    }
+
+    private static Origin originOf(JdbcOperation statement, ExecutionContext execution) {
+        if (execution.isScrollResult()) {
+            return Origin.UNSEEN;
+        } else if (!(Getters.ifPresent(statement, "getJdbcValuesMappingProducer")
+                instanceof JdbcValuesMappingProducerStandard)) {
+            return Origin.NATIVE_QUERY;
+        } else if (!execution.hasQueryExecutionToBeAddedToStatistics()) {
+            return Origin.LOADER;
+        }
+        AppliedGraph graph = execution.getQueryOptions().getAppliedGraph();
+        return graph == null || graph.getGraph() == null ? Origin.QUERY : Origin.QUERY_WITH_GRAPH;
+    }
+
+    private static @Nullable Object query(
+            SessionContext context,
+            JdbcOperation statement,
+            ExecutionContext execution,
+            Method method,
+            @Nullable Object[] arguments)
+            throws Throwable {
+        SqlText sql = SqlText.of(statement.getSqlString());
+        @SuppressWarnings("unchecked") // so Hibernate declares it
+        Set<String> tables = Objects.requireNonNullElse(
+                (Set<String>) Getters.ifPresent(statement, "getAffectedTableNames"), Set.of());
+        if (sql.writes()) { // as for a bulk statement on several tables in PostgreSQL. Those of a native query may be
+            // only its result's
+            noteWrite(context, context.origin == Origin.QUERY ? tables : null, sql.names());
+        }
+        ResultsConsumer<?, ?> consumer =
+                (ResultsConsumer<?, ?>) Objects.requireNonNull(arguments[arguments.length - 1]);
+        if (!Boolean.TRUE.equals(execution.getQueryOptions().isResultCachingEnabled())
+                || !consumer.canResultsBeCached()
+                || !execution
+                        .getSession()
+                        .getFactory()
+                        .getSessionFactoryOptions()
+                        .isQueryCacheEnabled()) {
+            return proceed(method, arguments);
+        }
+        CachedQuery query = CachedQuery.ifAdmitted(
+                context,
+                statement,
+                sql,
+                tables,
+                (JdbcParameterBindings) Objects.requireNonNull(arguments[1]),
+                execution);
+        if (query != null) {
+            try {
+                context.query = query;
+                arguments[arguments.length - 1] = query.around(consumer);
+                return proceed(method, arguments);
+            } catch (RuntimeException e) {
+                if (!query.hasUnfitHit()) {
+                    throw e;
+                }
+            }
+        }
+        arguments[arguments.length - 1] = Interception.of(
+                ResultsConsumer.class,
+                (proxy, call, values) -> call.getName().equals("canResultsBeCached")
+                        ? Boolean.FALSE
+                        : Interception.proceed(consumer, call, values));
+        return proceed(method, arguments);
+    }
+
+    private static @Nullable Object proceed(Method method, @Nullable Object[] arguments) throws Throwable {
+        return Interception.proceed(JdbcSelectExecutorStandardImpl.INSTANCE, method, arguments);
+    }
+}

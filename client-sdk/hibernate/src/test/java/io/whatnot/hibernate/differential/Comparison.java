@@ -1,0 +1,102 @@
+package io.whatnot.hibernate.differential;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Runs programs with and without the cache. */
+final class Comparison implements AutoCloseable {
+    final List<Family> families;
+    final Side cached;
+
+    private final Side plain;
+
+    /** @param names a pattern for those of the families */
+    Comparison(Variant variant, String names) {
+        ClassLoader loader = variant.newLoader();
+        this.families = Family.all(loader).stream()
+                .filter(family -> family.name().matches(names))
+                .toList();
+        this.plain = new Side(false, variant, loader, families);
+        this.cached = new Side(true, variant, loader, families);
+    }
+
+    /** @param visits the program up to the visit that differs */
+    private record Difference(List<Visit> visits, String without, String with) {
+        @Override
+        public String toString() {
+            return visits.stream().map(visit -> visit + "\n").collect(Collectors.joining()) + "without the cache: "
+                    + without + "\nwith the cache:    " + with + "\n";
+        }
+    }
+
+    /** Returns the shortest part of the program that still shows a difference, and that difference. */
+    Optional<String> check(Family family, List<Visit> program) {
+        return run(family, program).map(found -> shrink(family, found).toString());
+    }
+
+    Optional<String> firstDifference(Family family, List<Visit> program) {
+        return run(family, program).map(Difference::toString);
+    }
+
+    private Optional<Difference> run(Family family, List<Visit> program) {
+        plain.reset(family);
+        cached.reset(family);
+        Set<String> tables = plain.tablesOf(family);
+        for (int i = 0; i < program.size(); i++) {
+            List<String> without = outcome(plain, family, program.get(i), tables);
+            List<String> with = outcome(cached, family, program.get(i), tables);
+            for (int line = 0; !without.equals(with); line++) {
+                if (!without.get(line).equals(with.get(line))) {
+                    return Optional.of(new Difference(program.subList(0, i + 1), without.get(line), with.get(line)));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static List<String> outcome(Side side, Family family, Visit visit, Set<String> tables) {
+        List<String> lines = new ArrayList<>(side.run(visit));
+        lines.removeIf(line -> family.fetchesInBatches() && line.startsWith(Side.AFTERWARDS));
+        tables.forEach(
+                table -> lines.add("table " + table + ": " + side.database().rowsOf(table)));
+        return lines;
+    }
+
+    private Difference shrink(Family family, Difference first) {
+        Difference least = first;
+        for (int size : List.of(8, 1, 1)) {
+            for (int end = least.visits.size() - 1; end > 0; end = Math.min(end - size, least.visits.size() - 1)) {
+                List<Visit> fewer = new ArrayList<>(least.visits);
+                fewer.subList(Math.max(0, end - size), end).clear();
+                least = run(family, fewer).orElse(least);
+            }
+            least = size == 1 ? withFewerSteps(family, least) : least;
+        }
+        return least;
+    }
+
+    private Difference withFewerSteps(Family family, Difference first) {
+        Difference least = first;
+        for (int i = 0; i < least.visits.size(); i++) {
+            for (int step = least.visits.get(i).steps().size() - 1; step >= 0 && i < least.visits.size(); step--) {
+                List<Step> steps = new ArrayList<>(least.visits.get(i).steps());
+                if (steps.size() > 1) {
+                    steps.remove(step);
+                    List<Visit> fewer = new ArrayList<>(least.visits);
+                    fewer.set(i, fewer.get(i).with(steps));
+                    least = run(family, fewer).orElse(least);
+                }
+            }
+        }
+        return least;
+    }
+
+    @Override
+    public void close() {
+        plain.close();
+        cached.close();
+    }
+}

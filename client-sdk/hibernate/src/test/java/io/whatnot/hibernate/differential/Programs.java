@@ -1,0 +1,436 @@
+package io.whatnot.hibernate.differential;
+
+import static io.whatnot.hibernate.differential.Step.Effect.CHANGES;
+import static io.whatnot.hibernate.differential.Step.Effect.FLUSHES;
+import static io.whatnot.hibernate.differential.Step.Effect.READS;
+import static io.whatnot.hibernate.differential.Step.Effect.WRITES;
+
+import io.whatnot.hibernate.differential.Visit.End;
+import jakarta.persistence.EntityGraph;
+import jakarta.persistence.LockModeType;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.hibernate.CacheMode;
+import org.hibernate.NaturalIdLoadAccess;
+import org.hibernate.Session;
+import org.hibernate.annotations.NaturalId;
+import org.hibernate.annotations.NaturalIdCache;
+import org.hibernate.annotations.Subselect;
+
+/** Makes the program of a seed: it fills the tables, uses them at random, and reads everything again. */
+final class Programs {
+    private static final int VISITS = 30;
+
+    private final Random random;
+    private final Family family;
+    private final Expressions values;
+    private final Queries queries;
+
+    /** Programs repeat their reads, so that they have hits. */
+    private final List<Step> reads = new ArrayList<>();
+
+    private Programs(long seed, Family family) {
+        this.random = new Random(new SplittableRandom(seed).nextLong());
+        this.family = family;
+        this.values = new Expressions(random, family);
+        this.queries = new Queries(random, values);
+    }
+
+    static List<Visit> of(long seed, Family family) {
+        return new Programs(seed, family).make();
+    }
+
+    private List<Visit> make() {
+        List<Visit> visits = new ArrayList<>();
+        for (int number = 1; number < Ids.ROWS; number++) {
+            for (Class<?> type : family.types()) {
+                if (isWritable(type) && number == ownNumber(type, number)) {
+                    visits.add(visit(false, List.of(persist(values.entity(type, number, true))), End.COMMIT));
+                }
+            }
+        }
+        List<Step> everything = family.types().stream()
+                .flatMap(type -> IntStream.rangeClosed(1, Ids.ROWS)
+                        .mapToObj(number -> type.isAnnotationPresent(NaturalIdCache.class)
+                                ? findByNaturalId(type, number, number)
+                                : find(type, number, 2)))
+                .toList();
+        visits.add(visit(false, everything, End.COMMIT).on(0));
+        visits.add(visit(false, everything, End.COMMIT).on(0));
+        for (int i = 0; i < VISITS; i++) {
+            visits.add(i % 10 == 9 ? visit(false, everything, End.COMMIT) : any());
+        }
+        for (Step read : Stream.concat(everything.stream(), reads.stream()).toList()) {
+            visits.add(visit(false, List.of(read), End.ROLLBACK));
+        }
+        return visits;
+    }
+
+    private static boolean isWritable(Class<?> type) {
+        return !type.isAnnotationPresent(Subselect.class);
+    }
+
+    /** The classes of one hierarchy take different ids, which a table for each class would not enforce. */
+    private int ownNumber(Class<?> type, int number) {
+        return sharesIds(type) && (number + family.types().indexOf(type)) % 2 != 0 ? number % Ids.ROWS + 1 : number;
+    }
+
+    private Expressions.Value newEntity(Class<?> type) {
+        return values.entity(type, ownNumber(type, random.nextInt(3) == 0 ? Ids.ROWS : values.number()), false);
+    }
+
+    private boolean sharesIds(Class<?> type) {
+        return family.types().stream()
+                .anyMatch(other -> other != type && (other.isAssignableFrom(type) || type.isAssignableFrom(other)));
+    }
+
+    private Visit visit(boolean isStateless, List<Step> steps, End end) {
+        String tenant = family.name().equals("tenants") && random.nextInt(3) == 0 ? "globex" : "acme";
+        String user = family.name().equals("resolved-filter") ? values.name() : "a";
+        return new Visit(random.nextInt(4) / 3, tenant, user, isStateless, steps, end);
+    }
+
+    private Visit any() {
+        int choice = random.nextInt(20);
+        if (choice < 3) {
+            long seed = random.nextLong();
+            return outside("drop entries " + seed, scope -> scope.side().dropEntries(seed));
+        } else if (choice == 3) {
+            return writeByJdbc();
+        } else if (choice < 6) {
+            return visit(
+                    true, steps(this::statelessStep), choice == 4 || random.nextBoolean() ? End.COMMIT : End.ROLLBACK);
+        } else if (choice < 12) {
+            return visit(false, steps(this::read), choice == 6 ? End.NO_TRANSACTION : End.COMMIT);
+        }
+        List<Step> steps =
+                family.fetchesInBatches() ? List.of(write()) : steps(() -> random.nextInt(5) < 2 ? read() : write());
+        return visit(
+                false,
+                random.nextInt(3) == 0 && !family.fetchesInBatches() ? interleaved(steps) : steps,
+                random.nextInt(4) == 0 ? End.ROLLBACK : End.COMMIT);
+    }
+
+    private List<Step> steps(Supplier<Step> one) {
+        return Stream.generate(one).limit(1 + random.nextInt(4)).toList();
+    }
+
+    private Visit outside(String text, Consumer<Scope> action) {
+        return visit(false, List.of(step(text, WRITES, action)), End.NO_TRANSACTION);
+    }
+
+    /** Hibernate can't know of it, so the application evicts. */
+    private Visit writeByJdbc() {
+        Class<?> type = type();
+        String name = values.name();
+        int number = values.number();
+        Object id = Ids.of(type, number);
+        int how = random.nextInt(4);
+        boolean isOneRow = how == 0 && id instanceof Long;
+        String sql = "update %s set name = '" + name + "'" + (isOneRow ? " where id = " + id : "");
+        return outside(
+                "jdbc " + sql.formatted(type.getSimpleName()) + "; "
+                        + List.of("evict(class, id)", "evict(class)", "evictAll()", "evictAllRegions()")
+                                .get(how == 0 && !isOneRow ? 1 : how),
+                scope -> {
+                    if (!isWritable(type) || (how < 3 && !scope.side().isCached(type))) {
+                        return;
+                    }
+                    scope.side().database().execute(sql.formatted(scope.side().tableOf(type)));
+                    org.hibernate.Cache cache = scope.factory().getCache();
+                    if (isOneRow) {
+                        cache.evict(type, id);
+                    } else if (how <= 1) {
+                        cache.evict(type);
+                    } else if (how == 2) {
+                        cache.evictAll();
+                    } else {
+                        cache.evictAllRegions();
+                    }
+                });
+    }
+
+    /** Puts another transaction into the middle. It writes only if this one holds no row yet. */
+    private List<Step> interleaved(List<Step> steps) {
+        int place = random.nextInt(steps.size() + 1);
+        List<Step.Effect> before =
+                steps.subList(0, place).stream().map(Step::effect).toList();
+        boolean mayHoldRows = before.contains(WRITES) || (before.contains(CHANGES) && before.contains(FLUSHES));
+        Visit inner =
+                visit(false, mayHoldRows ? List.of(find(type(), values.number(), 2)) : steps(this::write), End.COMMIT);
+        List<Step> all = new ArrayList<>(steps);
+        all.add(place, new Step("meanwhile " + inner, READS, scope -> {
+            // A hit begins no snapshot, which the manual lists as a difference.
+            scope.any().doWork(Database::beginSnapshot);
+            return scope.side().run(inner);
+        }));
+        return all;
+    }
+
+    private Class<?> type() {
+        return values.any(family.types());
+    }
+
+    /** Sometimes in another spelling. */
+    private int number() {
+        return values.number() + (family.name().equals("text-ids") && random.nextBoolean() ? Ids.ROWS : 0);
+    }
+
+    private static String name(Class<?> type, int number) {
+        return type.getSimpleName() + "#" + number;
+    }
+
+    // ---- reading
+
+    private Step read() {
+        if (!reads.isEmpty() && random.nextBoolean()) {
+            return values.any(reads);
+        }
+        Step read = newRead();
+        if (read.effect() != WRITES) {
+            reads.add(read);
+        }
+        return read.effect() == WRITES ? find(type(), number(), 1) : read;
+    }
+
+    private Step newRead() {
+        Class<?> type = type();
+        int number = number();
+        int depth = 1 + random.nextInt(3);
+        return switch (random.nextInt(14)) {
+            case 0 ->
+                new Step(
+                        "getReference(" + name(type, number) + "), depth " + depth,
+                        READS,
+                        scope -> scope.show(scope.session().getReference(type, Ids.of(type, number)), depth));
+            case 1 ->
+                new Step(
+                        "multiLoad(" + name(type, 1) + ", " + name(type, number) + ")",
+                        FLUSHES,
+                        scope -> scope.show(
+                                scope.session()
+                                        .byMultipleIds(type)
+                                        .enableSessionCheck(true)
+                                        .with(CacheMode.NORMAL)
+                                        .multiLoad(Ids.of(type, 1), Ids.of(type, number)),
+                                1));
+            case 2 -> findWithGraph(type, number);
+            case 3 -> setting();
+            case 4, 5, 6, 7, 8 -> queries.select(type);
+            case 9, 10, 11 ->
+                type.isAnnotationPresent(NaturalIdCache.class)
+                        ? findByNaturalId(type, number, values.number())
+                        : find(type, number, depth);
+            default -> find(type, number, depth);
+        };
+    }
+
+    private static Step find(Class<?> type, int number, int depth) {
+        return new Step(
+                "find(" + name(type, number) + "), depth " + depth,
+                READS,
+                scope -> scope.show(scope.find(type, number), depth));
+    }
+
+    private Step findWithGraph(Class<?> type, int number) {
+        String attribute = values.any(Beans.fields(type)).getName();
+        return new Step("find(" + name(type, number) + ", graph of " + attribute + ")", READS, scope -> {
+            EntityGraph<?> graph = scope.session().createEntityGraph(type);
+            graph.addAttributeNodes(attribute);
+            return scope.show(
+                    scope.session().find(type, Ids.of(type, number), Map.of("jakarta.persistence.loadgraph", graph)),
+                    0);
+        });
+    }
+
+    private Step findByNaturalId(Class<?> type, int number, int other) {
+        String handle = number == other ? (String) Ids.value(String.class, number) : values.name();
+        return new Step("byNaturalId(" + name(type, number) + ", " + other + ", " + handle + ")", FLUSHES, scope -> {
+            NaturalIdLoadAccess<?> access = scope.session().byNaturalId(type);
+            for (Field field : Beans.fields(type)) {
+                if (field.isAnnotationPresent(NaturalId.class)) {
+                    Class<?> part = field.getType();
+                    access.using(
+                            field.getName(),
+                            Beans.isEntity(part)
+                                    ? scope.find(part, other)
+                                    : part == String.class ? handle : Ids.value(part, number));
+                }
+            }
+            return scope.show(access.load(), 1);
+        });
+    }
+
+    private Step setting() {
+        String name = values.name();
+        String filter = random.nextBoolean() ? "named" : "strict";
+        CacheMode mode = values.any(List.of(CacheMode.values()));
+        if (family.name().equals("filters")) {
+            return step(
+                    "enableFilter(" + filter + ", " + name + ")",
+                    READS,
+                    scope -> scope.session().enableFilter(filter).setParameter("name", name));
+        }
+        return switch (random.nextInt(3)) {
+            case 0 ->
+                step(
+                        "setCacheMode(" + mode + ")",
+                        READS,
+                        scope -> scope.session().setCacheMode(mode));
+            case 1 ->
+                step("setDefaultReadOnly(true)", READS, scope -> scope.session().setDefaultReadOnly(true));
+            default -> step("clear()", READS, scope -> scope.session().clear());
+        };
+    }
+
+    // ---- writing
+
+    private Step write() {
+        Class<?> type = type();
+        int number = number();
+        if (!isWritable(type)) {
+            return find(type, number, 1);
+        }
+        Expressions.Change change = values.change(type);
+        LockModeType lock = values.any(List.of(LockModeType.values()));
+        return switch (random.nextInt(24)) {
+            case 0, 1 -> persist(newEntity(type));
+            case 2 ->
+                on(
+                        type,
+                        number,
+                        "remove(%s)",
+                        CHANGES,
+                        (scope, entity) -> scope.session().remove(entity));
+            case 3 ->
+                step(
+                        "remove(getReference(" + name(type, number) + "))",
+                        CHANGES,
+                        scope -> scope.session().remove(scope.session().getReference(type, Ids.of(type, number))));
+            case 4, 5 -> step("flush()", WRITES, scope -> scope.session().flush());
+            case 6 ->
+                step("flush(); clear()", WRITES, scope -> {
+                    scope.session().flush();
+                    scope.session().clear();
+                });
+            case 7 ->
+                on(
+                        type,
+                        number,
+                        "refresh(%s)",
+                        WRITES,
+                        (scope, entity) -> scope.session().refresh(entity));
+            case 8 ->
+                on(
+                        type,
+                        number,
+                        "lock(%s, " + lock + ")",
+                        WRITES,
+                        (scope, entity) -> scope.session().lock(entity, lock));
+            case 9 ->
+                new Step(
+                        "find(" + name(type, number) + ", " + lock + ")",
+                        WRITES,
+                        scope -> scope.show(scope.session().find(type, Ids.of(type, number), lock), 1));
+            case 10 ->
+                on(type, number, "detach(%s)" + change.text() + "; merge", WRITES, (scope, entity) -> {
+                    Beans.show(entity, 2);
+                    scope.session().detach(entity);
+                    change.apply().accept(scope, entity);
+                    scope.session().merge(entity);
+                });
+            case 11 -> merge(newEntity(type));
+            case 12, 13 -> queries.bulk(type);
+            case 14, 15 -> queries.select(type);
+            case 16 ->
+                step("in a child session: " + name(type, number) + change.text(), WRITES, scope -> {
+                    try (Session child =
+                            scope.session().sessionWithOptions().connection().openSession()) {
+                        on(type, number, "", WRITES, change.apply())
+                                .action()
+                                .apply(new Scope(scope.side(), scope.factory(), child, new ArrayList<>()));
+                        child.flush();
+                    }
+                });
+            default -> on(type, number, "%s" + change.text(), CHANGES, change.apply());
+        };
+    }
+
+    private Step statelessStep() {
+        Class<?> type = type();
+        int number = number();
+        if (!isWritable(type)) {
+            return find(type, number, 1);
+        }
+        Expressions.Value entity = newEntity(type);
+        Expressions.Change change = values.change(type);
+        return switch (random.nextInt(9)) {
+            case 0 ->
+                step(
+                        "insert(" + entity.text() + ")",
+                        WRITES,
+                        scope -> scope.stateless().insert(entity.in().apply(scope)));
+            case 1 ->
+                step(
+                        "upsert(" + entity.text() + ")",
+                        WRITES,
+                        scope -> scope.stateless().upsert(entity.in().apply(scope)));
+            case 2 ->
+                on(
+                        type,
+                        number,
+                        "delete(%s)",
+                        WRITES,
+                        (scope, found) -> scope.stateless().delete(found));
+            case 3 -> queries.bulk(type);
+            case 4 -> queries.select(type);
+            case 5 -> find(type, number, 1);
+            default ->
+                on(type, number, "%s" + change.text() + "; update", WRITES, (scope, found) -> {
+                    change.apply().accept(scope, found);
+                    scope.stateless().update(found);
+                });
+        };
+    }
+
+    private static Step persist(Expressions.Value entity) {
+        return step(
+                "persist(" + entity.text() + ")",
+                WRITES,
+                scope -> scope.session().persist(entity.in().apply(scope)));
+    }
+
+    private static Step merge(Expressions.Value entity) {
+        return step(
+                "merge(" + entity.text() + ")",
+                WRITES,
+                scope -> scope.session().merge(entity.in().apply(scope)));
+    }
+
+    private static Step on(
+            Class<?> type, int number, String text, Step.Effect effect, BiConsumer<Scope, Object> action) {
+        return new Step(text.replace("%s", name(type, number)), effect, scope -> {
+            Object entity = scope.find(type, number);
+            if (entity != null) {
+                action.accept(scope, entity);
+            }
+            return entity != null;
+        });
+    }
+
+    private static Step step(String text, Step.Effect effect, Consumer<Scope> action) {
+        return new Step(text, effect, scope -> {
+            action.accept(scope);
+            return "done";
+        });
+    }
+}

@@ -1,0 +1,183 @@
+package io.whatnot.hibernate.differential;
+
+import static io.whatnot.hibernate.differential.Step.Effect.FLUSHES;
+import static io.whatnot.hibernate.differential.Step.Effect.WRITES;
+
+import jakarta.persistence.ElementCollection;
+import jakarta.persistence.ManyToMany;
+import jakarta.persistence.ManyToOne;
+import jakarta.persistence.MapsId;
+import jakarta.persistence.OneToMany;
+import java.lang.reflect.Field;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.hibernate.query.MutationQuery;
+import org.hibernate.query.NativeQuery;
+import org.hibernate.query.SelectionQuery;
+
+/** Random queries and bulk statements, in HQL and in SQL. */
+final class Queries {
+    private final Random random;
+    private final Expressions values;
+
+    Queries(Random random, Expressions values) {
+        this.random = random;
+        this.values = values;
+    }
+
+    Step select(Class<?> type) {
+        Field field = values.any(Beans.fields(type));
+        boolean isAssociation = Beans.isEntity(field.getType())
+                || field.isAnnotationPresent(OneToMany.class)
+                || field.isAnnotationPresent(ManyToMany.class)
+                || field.isAnnotationPresent(ElementCollection.class);
+        String from = "from " + type.getName() + " e";
+        String path = "e." + field.getName();
+        String name = values.name();
+        return switch (random.nextInt(12)) {
+            case 0 -> hql("select count(*) " + from + " where e.name = :name", name, type);
+            case 1, 2 -> hql(from + " where e.name = :name", name, type);
+            case 3, 4 ->
+                hql(
+                        isAssociation ? "select x " + from + " join " + path + " x" : "select " + path + " " + from,
+                        null,
+                        null);
+            case 5 ->
+                hql(
+                        isAssociation ? from + " left join fetch " + path : "select e.name, " + path + " " + from,
+                        null,
+                        null);
+            case 6 ->
+                field.isAnnotationPresent(OneToMany.class) || field.isAnnotationPresent(ManyToMany.class)
+                        ? hql(from + " join fetch " + path + " x where x.name = :name", name, type)
+                        : hql(from, null, type);
+            case 7 -> nativeEntities(type, "name");
+            case 8 -> nativeEntities(type, random.nextBoolean() ? "'old' as name" : "name");
+            case 9 -> nativeScalars(type);
+            default -> hql(from, null, type);
+        };
+    }
+
+    private Step hql(String text, String name, Class<?> entity) {
+        return run(
+                text.replace(Family.MODEL + ".", "").replaceAll("\\w+\\$", "").replace(":name", "'" + name + "'"),
+                text.contains("count(") ? null : entity,
+                scope -> {
+                    SelectionQuery<?> query = scope.any().createSelectionQuery(text, null);
+                    return name == null ? query : query.setParameter("name", name);
+                });
+    }
+
+    /** Such a query knows neither tenants nor restrictions, and may take its rows from anywhere. */
+    private Step nativeEntities(Class<?> type, String name) {
+        return run("sql select ..., " + name + " from " + type.getSimpleName(), type, scope -> {
+            String table = scope.side().tableOf(type);
+            String columns = scope.side().database().columnsOf(table).stream()
+                    .map(column -> column.equalsIgnoreCase("name") ? name : column)
+                    .collect(Collectors.joining(", "));
+            return scope.any().createNativeQuery("select " + columns + " from " + table, type);
+        });
+    }
+
+    private Step nativeScalars(Class<?> type) {
+        boolean namesTable = random.nextBoolean();
+        return run(
+                "sql select name from " + type.getSimpleName() + (namesTable ? ", naming the table" : ""),
+                null,
+                scope -> {
+                    NativeQuery<String> query = scope.any()
+                            .createNativeQuery(
+                                    "select name from " + scope.side().tableOf(type), String.class);
+                    return namesTable ? query.addSynchronizedEntityClass(type) : query;
+                });
+    }
+
+    /** @param entity the class of the results, if the program may change them */
+    private Step run(String text, Class<?> entity, Function<Scope, SelectionQuery<?>> create) {
+        boolean isCacheable = random.nextInt(4) > 0;
+        boolean streams = random.nextInt(8) == 0 && !text.contains("fetch");
+        int depth = 1 + random.nextInt(2);
+        Expressions.Change change = entity != null && random.nextInt(4) == 0 ? values.change(entity) : null;
+        return new Step(
+                "query(" + text + ")" + (isCacheable ? ".cacheable()" : "") + (streams ? ".stream()" : ".list()")
+                        + ", depth " + depth + (change == null ? "" : ", each" + change.text()),
+                change == null ? FLUSHES : WRITES,
+                scope -> {
+                    SelectionQuery<?> query = create.apply(scope).setCacheable(isCacheable);
+                    List<?> rows = streams ? streamed(query) : query.list();
+                    List<?> sorted = rows.stream()
+                            .sorted(Comparator.comparing(row -> Beans.show(row, 0)))
+                            .toList();
+                    List<String> shown =
+                            sorted.stream().map(row -> scope.show(row, depth)).toList();
+                    if (change != null) {
+                        sorted.stream()
+                                .filter(Objects::nonNull)
+                                .forEach(row -> change.apply().accept(scope, row));
+                    } else {
+                        sorted.forEach(Queries::scribbleOn);
+                    }
+                    return shown;
+                });
+    }
+
+    private static List<?> streamed(SelectionQuery<?> query) {
+        try (Stream<?> rows = query.getResultStream()) {
+            return rows.toList();
+        }
+    }
+
+    /** A value that belongs to no entity is the application's own. */
+    private static void scribbleOn(Object value) {
+        if (value instanceof Map<?, ?> map) {
+            map.clear();
+        } else if (value instanceof byte[] bytes) {
+            Arrays.fill(bytes, (byte) 9);
+        } else if (value instanceof String[] words) {
+            Arrays.fill(words, "scribble");
+        } else if (value instanceof Object[] row) {
+            Stream.of(row).forEach(Queries::scribbleOn);
+        }
+    }
+
+    Step bulk(Class<?> type) {
+        String old = values.name();
+        String name = values.name();
+        String where = " where name = '" + old + "'";
+        Field field = values.any(Beans.fields(type));
+        boolean moves = field.isAnnotationPresent(ManyToOne.class)
+                && !Beans.isId(field)
+                && !field.isAnnotationPresent(MapsId.class);
+        boolean isNative = random.nextInt(3) == 0;
+        String text = random.nextInt(4) == 0
+                ? "delete from %s" + where
+                : "update %s set " + (moves && !isNative ? field.getName() + " = :target" : "name = '" + name + "'")
+                        + where;
+        boolean namesTable = random.nextBoolean();
+        int target = values.number();
+        return new Step(
+                (isNative ? "sql " : "")
+                        + text.formatted(type.getSimpleName()).replace(":target", "#" + target)
+                        + (isNative && namesTable ? ", naming the table" : ""),
+                WRITES,
+                scope -> {
+                    if (isNative) {
+                        NativeQuery<?> statement = scope.any()
+                                .createNativeQuery(text.formatted(scope.side().tableOf(type)), Object.class);
+                        return (namesTable ? statement.addSynchronizedEntityClass(type) : statement).executeUpdate();
+                    }
+                    MutationQuery statement = scope.any().createMutationQuery(text.formatted(type.getName()));
+                    return (text.contains(":target")
+                                    ? statement.setParameter("target", scope.find(field.getType(), target))
+                                    : statement)
+                            .executeUpdate();
+                });
+    }
+}
