@@ -24,7 +24,7 @@ final class CiStepsTest {
             [ERROR] Tests run: 3, Failures: 1, Errors: 1, Skipped: 0, Time elapsed: 2.0 s <<< FAILURE! -- in io.whatnot.ChurnTest
             [ERROR] io.whatnot.ChurnTest.theDataSurvives(int, Path)[2] -- Time elapsed: 1.2 s <<< FAILURE!
             java.lang.AssertionError: repeat with -Dchurn.seeds=1 -Dseed=17
-            [ERROR] io.whatnot.ChurnTest -- Time elapsed: 2.0 s <<< ERROR!
+            [ERROR] io.whatnot.ChurnTest.executionError -- Time elapsed: 2.0 s <<< ERROR!
             java.lang.IllegalStateException: ChurnTest has left behind a TestCluster
             [WARNING] Tests run: 1, Failures: 0, Errors: 0, Skipped: 1, Time elapsed: 0.1 s -- in io.whatnot.ConsoleTest
             [ERROR] Tests run: 4, Failures: 1, Errors: 1, Skipped: 1
