@@ -13,7 +13,7 @@
 
   <properties>
     <module.name>io.whatnot.compare</module.name>
-    <infinispan.version>16.0.15</infinispan.version>
+    <infinispan.version>16.1.0</infinispan.version>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The peers' clients disagree on the versions of their libraries. The parent fixes those that Whatnot's client uses. -->
@@ -55,8 +55,7 @@
 
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-hibernate</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>7.4.15.Final</version></dependency>
-    <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-jcache</artifactId><version>7.4.15.Final</version><scope>runtime</scope></dependency>
-    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>jcache</artifactId><version>${caffeine.version}</version></dependency>
+    <dependency><groupId>org.infinispan</groupId><artifactId>infinispan-hibernate-cache-v66</artifactId><version>${infinispan.version}</version></dependency>
     <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>7.1.0</version></dependency>
     <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.14</version><scope>runtime</scope></dependency>

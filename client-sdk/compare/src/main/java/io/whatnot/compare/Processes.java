@@ -12,15 +12,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Starts the processes of the comparison. They end with this JVM, also if a signal ends it. */
-final class Processes {
+public final class Processes {
     private boolean ending;
 
-    Processes() {
+    public Processes() {
         Runtime.getRuntime().addShutdownHook(new Thread(this::endAll));
     }
 
     /** The same options for all clients, and for the peers' servers. */
-    static ProcessBuilder java(String heap, String mainClass, List<String> arguments) {
+    public static ProcessBuilder java(String heap, String mainClass, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.addAll(List.of(System.getProperty("compare.flags", "-server").split(" ")));
         command.add("-Xmx" + heap);
@@ -47,14 +47,24 @@ final class Processes {
     }
 
     /** Makes a JVM take Whatnot's classes and their libraries from the latest release. */
-    static ProcessBuilder withRelease(ProcessBuilder java) throws IOException {
+    public static ProcessBuilder withRelease(ProcessBuilder java) throws IOException {
         List<String> command = java.command();
         int classPath = command.indexOf("-cp") + 1;
-        String first = Stream.of("core", "client-sdk", "client-sdk/cache", "client-sdk/spring", "raft-node")
+        String first = Stream.of(
+                        "core",
+                        "client-sdk",
+                        "client-sdk/cache",
+                        "client-sdk/spring",
+                        "client-sdk/hibernate",
+                        "raft-node")
                 .map(module -> release().resolve(module + "/target/classes") + File.pathSeparator)
                 .collect(Collectors.joining());
         String libraries = Files.readString(release().resolve("raft-node/embedded/target/libraries.txt"));
-        command.set(classPath, first + libraries.strip() + File.pathSeparator + command.get(classPath));
+        // Hibernate loads the services of every jar, so it must not find today's cache behind that of the release.
+        String rest = Stream.of(command.get(classPath).split(File.pathSeparator))
+                .filter(entry -> !entry.contains("/hibernate/target/") && !entry.contains("/whatnot-hibernate-"))
+                .collect(Collectors.joining(File.pathSeparator));
+        command.set(classPath, first + libraries.strip() + File.pathSeparator + rest);
         return java;
     }
 
@@ -84,7 +94,7 @@ final class Processes {
         return start(builder.redirectErrorStream(true).redirectOutput(Redirect.appendTo(log.toFile())));
     }
 
-    synchronized Process start(ProcessBuilder builder) throws IOException {
+    public synchronized Process start(ProcessBuilder builder) throws IOException {
         if (ending) {
             throw new IOException("The comparison is ending.");
         }

@@ -1,119 +1,87 @@
 package io.whatnot.compare.hibernate;
 
-import static org.awaitility.Awaitility.await;
-
-import com.zaxxer.hikari.HikariDataSource;
-import io.whatnot.client.NamespaceManager;
-import io.whatnot.client.Peers;
+import io.whatnot.compare.Processes;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Function;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import javax.sql.DataSource;
 
-/** Measures the services in turns, and prints the medians. Their three instances are an elastic cluster in this JVM. */
+/** Measures the providers in rounds, in which each has one turn in each scenario, and prints the tables. */
 public final class HibernateMain {
-    private static final int INSTANCES = 3;
-    private static final int ROUNDS = 5;
+    private record Plan(int warmUpRounds, Duration warmUpTurn, int rounds, Duration turn, int exportRows) {}
 
-    private final List<Service> services;
-    private final long turnNanos;
+    private static final Plan FULL = new Plan(4, Duration.ofSeconds(4), 5, Duration.ofSeconds(1), 1_000_000);
+    private static final Plan QUICK = new Plan(1, Duration.ofMillis(100), 1, Duration.ofMillis(100), 40_000);
 
-    private HibernateMain(List<Service> services, long turnNanos) {
-        this.services = services;
-        this.turnNanos = turnNanos;
-    }
+    private final List<ServiceProcess> services = new ArrayList<>();
+    private final Figures figures = new Figures();
+    private long countedNanos;
+    private long waitingCpuNanos;
+
+    private HibernateMain() {}
 
     /** The arguments are the URL of an empty database, and the script's options. */
-    public static void main(String[] args) {
-        List<DataSource> pools = new ArrayList<>();
-        List<NamespaceManager> managers = new ArrayList<>();
-        try {
-            for (int i = 0; i < INSTANCES; i++) {
-                HikariDataSource pool = new HikariDataSource();
-                pool.setJdbcUrl(args[0]);
-                pool.setUsername("shop");
-                pools.add(pool);
-                managers.add(
-                        NamespaceManager.elastic("compare", Peers.jdbc(pool).host("127.0.0.1")));
-            }
-            await().atMost(Duration.ofMinutes(2))
-                    .until(() ->
-                            managers.stream().allMatch(each -> each.readiness().isReady()));
-            List<Service> services = Stream.of("none", "caffeine", "whatnot")
-                    .map(cache -> new Service(cache, pools, managers))
-                    .toList();
-            new HibernateMain(
-                            services,
-                            TimeUnit.MILLISECONDS.toNanos(List.of(args).contains("--quick") ? 100 : 3_000))
-                    .run();
-        } finally {
-            managers.forEach(NamespaceManager::close);
-        }
+    public static void main(String[] args) throws IOException, InterruptedException {
+        new HibernateMain().run(args[0], List.of(args).contains("--quick") ? QUICK : FULL);
     }
 
-    private void run() {
-        System.out.println("| | no cache | local Caffeine | Whatnot |\n|---|---|---|---|");
-        for (int i = 0; i < 2 * ROUNDS; i++) { // the compiler needs many writes too
-            services.forEach(service -> rate(service, 12, 10, 10));
+    private void run(String url, Plan plan) throws IOException, InterruptedException {
+        Processes processes = new Processes();
+        for (Provider provider : Provider.values()) {
+            System.err.println("Starting the service with " + provider.title + " ...");
+            services.add(ServiceProcess.start(processes, provider, url));
         }
-        measure("transactions a second, 12 threads, 1 % write", "%,.0f", service -> rate(service, 12, 10, 1));
-        measure("the same with 3 threads", "%,.0f", service -> rate(service, 3, 10, 1));
-        measure("12 threads, none writes", "%,.0f", service -> rate(service, 12, 10, 0));
-        measure("a transaction that changes one entity", "%.2f ms", service -> 1_000 / rate(service, 1, 1, 100));
-        print(
-                "stale reads",
-                service -> String.format(Locale.ROOT, "%,d of %,d", service.staleReads.sum(), service.reads.sum()));
-        measure("one that changes 10,000", "%.0f ms", service -> {
-            long began = System.nanoTime();
-            service.changeAll();
-            return (System.nanoTime() - began) / 1e6;
-        });
+        for (int round = 1; round <= plan.warmUpRounds; round++) {
+            System.err.println("Warming up, round " + round + " of " + plan.warmUpRounds + " ...");
+            round(true, plan.warmUpTurn);
+        }
+        for (int round = 1; round <= plan.rounds; round++) {
+            System.err.println("Measuring, round " + round + " of " + plan.rounds + " ...");
+            round(false, plan.turn);
+        }
+        for (ServiceProcess service : services) {
+            service.stop();
+        }
+        System.out.println(figures.tableOfTurns());
+        System.out.printf(
+                Locale.ROOT,
+                "The JVMs that waited for their turn used %.2f cores.%n%n",
+                (double) waitingCpuNanos / countedNanos);
+        System.err.println("Measuring the exports ...");
+        for (Provider provider : Provider.values()) {
+            figures.add(provider, ServiceProcess.export(processes, provider, url, plan.exportRows));
+        }
+        System.out.print(figures.tableOfExports(plan.exportRows));
     }
 
-    private void measure(String row, String format, ToDoubleFunction<Service> turn) {
-        double[][] results = new double[services.size()][ROUNDS];
-        for (int round = 0; round < ROUNDS; round++) {
-            for (int i = 0; i < services.size(); i++) {
-                results[i][round] = turn.applyAsDouble(services.get(i));
+    /** The order changes with each round, so that no provider always follows the same one. */
+    private void round(boolean isWarmUp, Duration length) throws IOException {
+        for (Scenario scenario : Scenario.values()) {
+            if (scenario.isWarmUp() == isWarmUp) {
+                for (ServiceProcess service : services) {
+                    turn(service, scenario, length);
+                }
             }
         }
-        Stream.of(results).forEach(Arrays::sort);
-        print(row, service -> String.format(Locale.ROOT, format, results[services.indexOf(service)][ROUNDS / 2]));
+        Collections.reverse(services);
     }
 
-    private void print(String row, Function<Service, String> cell) {
-        System.out.println(services.stream().map(cell).collect(Collectors.joining(" | ", "| " + row + " | ", " |")));
-    }
-
-    private double rate(Service service, int threads, int loads, int writePercent) {
+    private void turn(ServiceProcess service, Scenario scenario, Duration length) throws IOException {
         long began = System.nanoTime();
-        LongAdder done = new LongAdder();
-        IntStream.range(0, threads)
-                .mapToObj(thread -> CompletableFuture.runAsync(
-                        () -> {
-                            while (System.nanoTime() - began < turnNanos) {
-                                service.transaction(
-                                        thread,
-                                        threads,
-                                        loads,
-                                        ThreadLocalRandom.current().nextInt(100) < writePercent);
-                                done.increment();
-                            }
-                        },
-                        task -> new Thread(task).start()))
-                .toList()
-                .forEach(CompletableFuture::join);
-        return done.sum() * 1e9 / (System.nanoTime() - began);
+        long cpuBefore = cpuNanosOfOthers(service);
+        figures.add(scenario, service.provider, service.turn(scenario, length));
+        if (!scenario.isWarmUp()) {
+            countedNanos += System.nanoTime() - began;
+            waitingCpuNanos += cpuNanosOfOthers(service) - cpuBefore;
+        }
+    }
+
+    private long cpuNanosOfOthers(ServiceProcess service) {
+        return services.stream()
+                .filter(other -> other != service)
+                .mapToLong(other -> other.cpu().toNanos())
+                .sum();
     }
 }

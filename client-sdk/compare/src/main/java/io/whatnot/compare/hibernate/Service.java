@@ -1,121 +1,105 @@
 package io.whatnot.compare.hibernate;
 
-import com.github.benmanes.caffeine.jcache.configuration.CaffeineConfiguration;
-import com.github.benmanes.caffeine.jcache.spi.CaffeineCachingProvider;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
 import io.whatnot.client.NamespaceManager;
-import jakarta.persistence.Entity;
-import jakarta.persistence.Id;
+import io.whatnot.client.Peers;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.IntStream;
-import javax.cache.Caching;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
+import org.hibernate.Session;
 import org.hibernate.SessionFactory;
-import org.hibernate.annotations.Cache;
-import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.cfg.Configuration;
 
-/** Three instances of a service with one kind of cache, and with a schema of their own. */
+/** Three instances of a service with one provider, and with a schema of their own. With Whatnot they are an elastic cluster. */
 final class Service {
-    static final int ROWS = 10_000;
+    static final int INSTANCES = 3;
 
-    /** The row of the workloads. */
-    @Entity(name = "Item")
-    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE, region = "items")
-    static class Item {
-        @Id
-        int id;
+    private static final String USER = "shop";
 
-        int changes;
-        String name = "an item with a name of a usual length";
-    }
+    final Provider provider;
 
-    final LongAdder reads = new LongAdder();
-    final LongAdder staleReads = new LongAdder();
-
+    private final String url;
+    private final String schema;
     private final List<SessionFactory> instances = new ArrayList<>();
+    private final List<NamespaceManager> managers = new ArrayList<>();
+    private final LongAdder statements = new LongAdder();
 
-    /** For each row, how many commits have returned. */
-    private final AtomicIntegerArray committed = new AtomicIntegerArray(ROWS);
-
-    /** @param cache none, caffeine or whatnot */
-    Service(String cache, List<DataSource> pools, List<NamespaceManager> managers) {
-        for (int i = 0; i < pools.size(); i++) {
-            Configuration settings = new Configuration()
-                    .addAnnotatedClass(Item.class)
-                    .setProperty("hibernate.default_schema", "with_" + cache)
-                    .setProperty("hibernate.hbm2ddl.create_namespaces", true)
-                    .setProperty("hibernate.hbm2ddl.auto", i == 0 ? "create-only" : "none")
-                    .setProperty("hibernate.jdbc.batch_size", 100)
-                    .setProperty("hibernate.cache.use_second_level_cache", !cache.equals("none"))
-                    .setProperty("hibernate.cache.region_prefix", "instance" + i)
-                    .setProperty("hibernate.cache.region.factory_class", cache.equals("whatnot") ? cache : "jcache");
-            if (cache.equals("caffeine")) {
-                settings.setProperty("hibernate.javax.cache.provider", CaffeineCachingProvider.class.getName())
-                        .setProperty("hibernate.javax.cache.missing_cache_strategy", "fail");
-                createByReference("instance" + i + ".items");
-            }
-            settings.getProperties().put("hibernate.connection.datasource", pools.get(i));
-            if (cache.equals("whatnot")) {
-                settings.getProperties()
-                        .put(
-                                "hibernate.cache.whatnot.namespace",
-                                managers.get(i).namespace("compare"));
-            }
-            instances.add(settings.buildSessionFactory());
+    Service(Provider provider, String url, String schema, List<Class<?>> entities) {
+        this.provider = provider;
+        this.url = url;
+        this.schema = schema;
+        List<Configuration> settings = new ArrayList<>();
+        for (int i = 0; i < INSTANCES; i++) {
+            HikariDataSource pool = new HikariDataSource();
+            pool.setJdbcUrl(url);
+            pool.setUsername(USER);
+            settings.add(
+                    settings(pool, entities).setProperty("hibernate.hbm2ddl.auto", i == 0 ? "create-only" : "none"));
         }
-        instances
-                .get(0)
-                .inTransaction(session -> IntStream.range(0, ROWS).forEach(id -> {
-                    Item item = new Item();
-                    item.id = id;
-                    session.persist(item);
-                }));
+        await().atMost(Duration.ofMinutes(2))
+                .until(() -> managers.stream().allMatch(each -> each.readiness().isReady()));
+        settings.forEach(each -> instances.add(each.buildSessionFactory()));
+        if (provider == Provider.INFINISPAN) {
+            InfinispanCluster.verify(instances);
+        }
     }
 
-    /** A cache that Hibernate creates would copy each value. */
-    private static void createByReference(String region) {
-        Caching.getCachingProvider(CaffeineCachingProvider.class.getName())
-                .getCacheManager()
-                .createCache(
-                        region,
-                        new CaffeineConfiguration<>().setStoreByValue(false).setMaximumSize(OptionalLong.of(ROWS)));
-    }
-
-    /** Loads random rows, and may change one. Each thread has its own rows to change, so that a stale read can't lose an update. */
-    void transaction(int thread, int threads, int loads, boolean writes) {
-        ThreadLocalRandom random = ThreadLocalRandom.current();
-        int own = random.nextInt(ROWS / threads) * threads + thread;
-        int first = writes ? own : random.nextInt(ROWS);
-        int step = 1 + random.nextInt(ROWS / loads - 1);
-        instances.get(thread % instances.size()).inTransaction(session -> {
-            for (int i = 0; i < loads; i++) {
-                int id = (first + i * step) % ROWS; // no row twice, because the session would answer
-                int atLeast = committed.get(id);
-                Item item = session.find(Item.class, id);
-                if (item.changes < atLeast) {
-                    staleReads.increment();
-                }
-                if (writes && i == 0) {
-                    item.changes = atLeast + 1;
-                }
-            }
+    private Configuration settings(DataSource pool, List<Class<?>> entities) {
+        Configuration settings = new Configuration()
+                .setProperty("hibernate.default_schema", schema)
+                .setProperty("hibernate.hbm2ddl.create_namespaces", true)
+                .setProperty("hibernate.jdbc.batch_size", 100)
+                .setProperty("hibernate.cache.use_second_level_cache", provider != Provider.NONE);
+        entities.forEach(settings::addAnnotatedClass);
+        settings.getProperties().put("hibernate.connection.datasource", pool);
+        settings.setStatementInspector(sql -> {
+            statements.increment();
+            return sql;
         });
-        reads.add(loads);
-        if (writes) {
-            committed.incrementAndGet(own);
+        switch (provider) {
+            case NONE -> {}
+            case INFINISPAN -> InfinispanCluster.configure(settings);
+            case RELEASE, WHATNOT -> {
+                NamespaceManager manager =
+                        NamespaceManager.elastic(schema, Peers.jdbc(pool).host("127.0.0.1"));
+                managers.add(manager);
+                settings.setProperty("hibernate.cache.region.factory_class", "whatnot")
+                        .setProperty("hibernate.cache.whatnot.maximum_size", Provider.REGION_SIZE);
+                settings.getProperties().put("hibernate.cache.whatnot.namespace", manager.namespace("compare"));
+            }
+        }
+        return settings;
+    }
+
+    /** Fills an empty table past Hibernate, because some providers would send messages for each row. The values can use {@code id}. */
+    void fill(String table, int rows, String columns, String values) {
+        try (Connection connection = DriverManager.getConnection(url, USER, "");
+                Statement statement = connection.createStatement()) {
+            connection.setSchema(schema);
+            statement.execute("insert into %s (%s) select %s from generate_series(0, %d) id"
+                    .formatted(table, columns, values, rows - 1));
+            statement.execute("analyze " + table);
+        } catch (SQLException e) {
+            throw new IllegalStateException("The table " + table + " could not be filled.", e);
         }
     }
 
-    void changeAll() {
-        instances
-                .get(0)
-                .inTransaction(session -> session.createSelectionQuery("from Item", Item.class)
-                        .list()
-                        .forEach(item -> item.changes++));
+    /** Each thread keeps to one instance. */
+    void inTransaction(int thread, Consumer<Session> work) {
+        instances.get(thread % INSTANCES).inTransaction(work);
+    }
+
+    /** The statements that Hibernate has prepared in all instances. A batch is one, and a commit is none. */
+    long statements() {
+        return statements.sum();
     }
 }
