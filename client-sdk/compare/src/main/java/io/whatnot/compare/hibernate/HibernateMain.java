@@ -12,11 +12,12 @@ import java.util.Locale;
 public final class HibernateMain {
     private record Plan(int warmUpRounds, Duration warmUpTurn, int rounds, Duration turn, int exportRows) {}
 
-    private static final Plan FULL = new Plan(4, Duration.ofSeconds(4), 5, Duration.ofSeconds(1), 1_000_000);
+    private static final Plan FULL = new Plan(4, Duration.ofMillis(3_500), 5, Duration.ofSeconds(1), 1_000_000);
     private static final Plan QUICK = new Plan(1, Duration.ofMillis(100), 1, Duration.ofMillis(100), 40_000);
 
     private final List<ServiceProcess> services = new ArrayList<>();
     private final Figures figures = new Figures();
+    private final long startNanos = System.nanoTime();
     private long countedNanos;
     private long waitingCpuNanos;
 
@@ -30,15 +31,15 @@ public final class HibernateMain {
     private void run(String url, Plan plan) throws IOException, InterruptedException {
         Processes processes = new Processes();
         for (Provider provider : Provider.values()) {
-            System.err.println("Starting the service with " + provider.title + " ...");
-            services.add(ServiceProcess.start(processes, provider, url));
+            report("Starting the service with " + provider.title);
+            services.add(ServiceProcess.start(processes, provider, url, plan.equals(FULL)));
         }
         for (int round = 1; round <= plan.warmUpRounds; round++) {
-            System.err.println("Warming up, round " + round + " of " + plan.warmUpRounds + " ...");
+            report("Warming up, round " + round + " of " + plan.warmUpRounds);
             round(true, plan.warmUpTurn);
         }
         for (int round = 1; round <= plan.rounds; round++) {
-            System.err.println("Measuring, round " + round + " of " + plan.rounds + " ...");
+            report("Measuring, round " + round + " of " + plan.rounds);
             round(false, plan.turn);
         }
         for (ServiceProcess service : services) {
@@ -49,11 +50,16 @@ public final class HibernateMain {
                 Locale.ROOT,
                 "The JVMs that waited for their turn used %.2f cores.%n%n",
                 (double) waitingCpuNanos / countedNanos);
-        System.err.println("Measuring the exports ...");
+        report("Measuring the exports");
         for (Provider provider : Provider.values()) {
             figures.add(provider, ServiceProcess.export(processes, provider, url, plan.exportRows));
         }
         System.out.print(figures.tableOfExports(plan.exportRows));
+    }
+
+    private void report(String step) {
+        System.err.println(step + " (at "
+                + Duration.ofNanos(System.nanoTime() - startNanos).toSeconds() + " s) ...");
     }
 
     /** The order changes with each round, so that no provider always follows the same one. */

@@ -20,16 +20,22 @@ final class ServiceProcess {
 
     private final Process process;
 
-    private ServiceProcess(Processes processes, Provider provider, List<String> arguments) throws IOException {
+    private ServiceProcess(Processes processes, Provider provider, boolean isTimed, List<String> arguments)
+            throws IOException {
         ProcessBuilder java =
                 Processes.java("2g", ServiceMain.class.getName(), arguments).redirectError(Redirect.INHERIT);
+        if (!isTimed) {
+            java.command()
+                    .add(1, "-XX:TieredStopAtLevel=1"); // the second compiler would take half of the processor time
+        }
         this.provider = provider;
         this.process = processes.start(provider == Provider.RELEASE ? Processes.withRelease(java) : java);
     }
 
     /** Returns when the service has its rows, and each instance with a cache has hits. */
-    static ServiceProcess start(Processes processes, Provider provider, String url) throws IOException {
-        ServiceProcess service = new ServiceProcess(processes, provider, List.of(provider.name(), url));
+    static ServiceProcess start(Processes processes, Provider provider, String url, boolean isTimed)
+            throws IOException {
+        ServiceProcess service = new ServiceProcess(processes, provider, isTimed, List.of(provider.name(), url));
         service.answer();
         return service;
     }
@@ -38,7 +44,7 @@ final class ServiceProcess {
     static Export.Heap export(Processes processes, Provider provider, String url, int rows)
             throws IOException, InterruptedException {
         ServiceProcess service =
-                new ServiceProcess(processes, provider, List.of(provider.name(), url, String.valueOf(rows)));
+                new ServiceProcess(processes, provider, false, List.of(provider.name(), url, String.valueOf(rows)));
         long[] bytes = service.answer();
         service.stop();
         return new Export.Heap(bytes[0], bytes[1]);
