@@ -113,6 +113,9 @@ public final class AllInOneService {
             case "rename":
                 hibernate.inTransaction(session -> session.find(Product.class, Long.parseLong(words[1])).code = words[2]);
                 return "renamed";
+            case "take-off-shelf":
+                hibernate.inTransaction(session -> session.find(Product.class, Long.parseLong(words[1])).shelf = null);
+                return "taken";
             case "raise":
                 raise(Long.parseLong(words[1]));
                 return "raised";

@@ -2,6 +2,7 @@ package io.whatnot.hibernate.internal;
 
 import io.whatnot.hibernate.internal.region.NoTimestamps;
 import io.whatnot.hibernate.internal.session.PersistListener;
+import io.whatnot.hibernate.internal.session.ReadOnlyListener;
 import io.whatnot.hibernate.internal.session.RowListener;
 import io.whatnot.hibernate.internal.session.StatementListener;
 import java.util.Map;
@@ -73,7 +74,9 @@ public final class WhatnotBootstrap implements ServiceContributor, Integrator {
             require(factory, JdbcServices.class, StatementListener.class);
             require(factory, MutationExecutorService.class, RowListener.class);
             cache.serve(metadata, factory);
-            PersistListener.addTo(factory.getServiceRegistry().requireService(EventListenerRegistry.class));
+            EventListenerRegistry events = factory.getServiceRegistry().requireService(EventListenerRegistry.class);
+            PersistListener.addTo(events);
+            ReadOnlyListener.addTo(events);
             factory.addObserver(new SessionFactoryObserver() {
                 private static final long serialVersionUID = 1;
 

@@ -8,6 +8,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -104,7 +105,13 @@ final class Database implements AutoCloseable {
                 StringJoiner row = new StringJoiner(", ", "(", ")");
                 for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
                     String column = rows.getMetaData().getColumnName(i);
-                    row.add(column + "=" + (column.equalsIgnoreCase("image") ? "" : rows.getString(i)));
+                    // PostgreSQL has only the number of a large object there.
+                    row.add(column + "="
+                            + (column.equalsIgnoreCase("image")
+                                    ? ""
+                                    : rows.getObject(i) instanceof byte[] bytes
+                                            ? Arrays.toString(bytes)
+                                            : rows.getString(i)));
                 }
                 all.add(row.toString());
             }

@@ -7,9 +7,7 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.hibernate.SessionFactory;
@@ -29,6 +27,7 @@ final class DifferentialTest {
     private static final Duration TIME = Duration.ofSeconds(Long.getLong("seconds", 0));
     private static final String FAMILY = System.getProperty("family", ".*");
 
+    private static final int DIFFERENCES_MAX = 40;
     private static final int HIBERNATE =
             org.hibernate.Version.getVersionString().charAt(0) - '0';
 
@@ -42,24 +41,22 @@ final class DifferentialTest {
     void theCacheChangesNothingButTheSpeed(Variant variant) {
         try (Comparison comparison = new Comparison(variant, FAMILY)) {
             List<Family> families = comparison.families;
-            Map<Family, String> differences = new LinkedHashMap<>();
+            List<String> differences = new ArrayList<>();
             long start = System.nanoTime();
             long seed = FIRST_SEED;
             do {
                 for (Family family : families) {
-                    if (!differences.containsKey(family)) {
-                        String repeat = "-Dvariant=%s -Dfamily=%s -Dseed=%d%n".formatted(variant, family.name(), seed);
-                        comparison
-                                .check(family, Programs.of(seed * 10 + variant.ordinal(), family))
-                                .ifPresent(found -> differences.put(family, repeat + found));
-                    }
+                    String repeat = "-Dvariant=%s -Dfamily=%s -Dseed=%d%n".formatted(variant, family.name(), seed);
+                    comparison
+                            .check(family, Programs.of(seed * 10 + variant.ordinal(), family))
+                            .ifPresent(found -> differences.add(repeat + found));
                 }
                 seed++;
-            } while (System.nanoTime() - start < TIME.toNanos() && differences.size() < families.size());
+            } while (System.nanoTime() - start < TIME.toNanos() && differences.size() < DIFFERENCES_MAX);
             System.out.printf("%s: seeds %d to %d of %d families%n", variant, FIRST_SEED, seed - 1, families.size());
 
             assertThat(differences)
-                    .withFailMessage(() -> String.join("\n", differences.values()))
+                    .withFailMessage(() -> String.join("\n", differences))
                     .isEmpty();
             assertThat(families.stream().flatMap(family -> surprises(comparison, family)))
                     .isEmpty();

@@ -27,8 +27,10 @@ import java.sql.Timestamp;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.hibernate.Session;
@@ -78,10 +80,11 @@ final class KnownFaultsTest {
     }
 
     @Test
-    void aCachedQueryHasTheColumnsOfAnEntityThatItsSessionHadAlready() {
+    void aCachedQueryHasTheColumnsOfAnOwnerThatItsDetailHasLoaded() {
         persist(Customer.class, "id", 1L);
         write(session -> session.persist(create(Profile.class, "customer", session.find(Customer.class, 1L))));
-        read(session -> List.of(session.find(Customer.class, 1L), cached(session, "from Customer")));
+        read(session -> session.find(Customer.class, 1L));
+        read(session -> cached(session, "from Customer"));
         write(session -> set(session.find(Profile.class, 1L), "name", "b"));
         read(session -> cached(session, "from Customer"));
         write(session -> set(cached(session, "from Customer").get(0), "visits", 1));
@@ -218,6 +221,19 @@ final class KnownFaultsTest {
             });
         }
         read(session -> cached(session, "from Forum"));
+
+        assertNoDifference("on-delete");
+    }
+
+    /** It needs Hibernate 7.4, which refuses that change. */
+    @Test
+    void aHitInAReadOnlySessionHasReadOnlyCollections() {
+        persist(Topic.class, "id", 1L, "tags", new HashSet<>(Set.of("a")));
+        read(session -> session.find(Topic.class, 1L));
+        write(session -> {
+            session.setDefaultReadOnly(true);
+            ((Set<?>) get(session.find(Topic.class, 1L), "tags")).clear();
+        });
 
         assertNoDifference("on-delete");
     }

@@ -6,6 +6,7 @@ import static io.whatnot.hibernate.differential.Step.Effect.READS;
 import static io.whatnot.hibernate.differential.Step.Effect.WRITES;
 
 import io.whatnot.hibernate.differential.Visit.End;
+import io.whatnot.hibernate.differential.model.NotStored;
 import jakarta.persistence.EntityGraph;
 import jakarta.persistence.LockModeType;
 import java.lang.reflect.Field;
@@ -28,7 +29,7 @@ import org.hibernate.annotations.Subselect;
 
 /** Makes the program of a seed: it fills the tables, uses them at random, and reads everything again. */
 final class Programs {
-    private static final int VISITS = 30;
+    private static final int VISITS = 32;
 
     private final Random random;
     private final Family family;
@@ -58,16 +59,21 @@ final class Programs {
                 }
             }
         }
-        List<Step> everything = family.types().stream()
+        List<Step> selects = family.types().stream().map(queries::selectAll).toList();
+        List<Step> finds = family.types().stream()
                 .flatMap(type -> IntStream.rangeClosed(1, Ids.ROWS)
                         .mapToObj(number -> type.isAnnotationPresent(NaturalIdCache.class)
                                 ? findByNaturalId(type, number, number)
                                 : find(type, number, 2)))
                 .toList();
-        visits.add(visit(false, everything, End.COMMIT).on(0));
-        visits.add(visit(false, everything, End.COMMIT).on(0));
+        List<Step> everything = Stream.concat(finds.stream(), selects.stream()).toList();
+        visits.add(visit(false, finds, End.COMMIT).on(0));
+        visits.add(visit(false, finds, End.COMMIT).on(0));
         for (int i = 0; i < VISITS; i++) {
-            visits.add(i % 10 == 9 ? visit(false, everything, End.COMMIT) : any());
+            visits.add(
+                    i % 4 == 0
+                            ? visit(false, values.any(List.of(finds, selects, selects, everything)), End.COMMIT)
+                            : any());
         }
         for (Step read : Stream.concat(everything.stream(), reads.stream()).toList()) {
             visits.add(visit(false, List.of(read), End.ROLLBACK));
@@ -128,7 +134,7 @@ final class Programs {
         return visit(false, List.of(step(text, WRITES, action)), End.NO_TRANSACTION);
     }
 
-    /** Hibernate can't know of it, so the application evicts. */
+    /** Hibernate can't know of it, so the application evicts. For a class that is not cached, only the last way reaches the cache. */
     private Visit writeByJdbc() {
         Class<?> type = type();
         String name = values.name();
@@ -142,7 +148,7 @@ final class Programs {
                         + List.of("evict(class, id)", "evict(class)", "evictAll()", "evictAllRegions()")
                                 .get(how == 0 && !isOneRow ? 1 : how),
                 scope -> {
-                    if (!isWritable(type) || (how < 3 && !scope.side().isCached(type))) {
+                    if (!isWritable(type) || (how < 3 && type.isAnnotationPresent(NotStored.class))) {
                         return;
                     }
                     scope.side().database().execute(sql.formatted(scope.side().tableOf(type)));
@@ -196,10 +202,11 @@ final class Programs {
             return values.any(reads);
         }
         Step read = newRead();
-        if (read.effect() != WRITES) {
-            reads.add(read);
+        if (read.effect() == WRITES) { // a query whose results get changed
+            return queries.selectAll(type());
         }
-        return read.effect() == WRITES ? find(type(), number(), 1) : read;
+        reads.add(read);
+        return read;
     }
 
     private Step newRead() {
@@ -302,7 +309,7 @@ final class Programs {
         }
         Expressions.Change change = values.change(type);
         LockModeType lock = values.any(List.of(LockModeType.values()));
-        return switch (random.nextInt(24)) {
+        return switch (random.nextInt(26)) {
             case 0, 1 -> persist(newEntity(type));
             case 2 ->
                 on(
@@ -350,7 +357,7 @@ final class Programs {
                 });
             case 11 -> merge(newEntity(type));
             case 12, 13 -> queries.bulk(type);
-            case 14, 15 -> queries.select(type);
+            case 14, 15, 17, 18 -> queries.select(type);
             case 16 ->
                 step("in a child session: " + name(type, number) + change.text(), WRITES, scope -> {
                     try (Session child =

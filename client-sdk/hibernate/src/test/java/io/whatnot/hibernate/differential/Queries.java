@@ -9,6 +9,7 @@ import jakarta.persistence.ManyToOne;
 import jakarta.persistence.MapsId;
 import jakarta.persistence.OneToMany;
 import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -24,6 +25,12 @@ import org.hibernate.query.SelectionQuery;
 
 /** Random queries and bulk statements, in HQL and in SQL. */
 final class Queries {
+    /** @param entity the class of the results, if the program may change them */
+    private record Query(String text, Class<?> entity, Function<Scope, SelectionQuery<?>> create) {}
+
+    /** Programs repeat their queries, so that they have hits. */
+    private final List<Query> known = new ArrayList<>();
+
     private final Random random;
     private final Expressions values;
 
@@ -33,6 +40,28 @@ final class Queries {
     }
 
     Step select(Class<?> type) {
+        if (known.isEmpty() || random.nextInt(3) == 0) {
+            known.add(newQuery(type));
+        }
+        Query query = random.nextInt(3) == 0 ? all(type) : values.any(known);
+        Expressions.Change change = query.entity != null && random.nextInt(3) == 0 ? values.change(query.entity) : null;
+        return run(
+                query,
+                random.nextInt(6) > 0,
+                random.nextInt(10) == 0 && !query.text.contains("fetch"),
+                1 + random.nextInt(2),
+                change);
+    }
+
+    Step selectAll(Class<?> type) {
+        return run(all(type), true, false, 1, null);
+    }
+
+    private static Query all(Class<?> type) {
+        return hql("from " + type.getName() + " e", null, type);
+    }
+
+    private Query newQuery(Class<?> type) {
         Field field = values.any(Beans.fields(type));
         boolean isAssociation = Beans.isEntity(field.getType())
                 || field.isAnnotationPresent(OneToMany.class)
@@ -61,12 +90,12 @@ final class Queries {
             case 7 -> nativeEntities(type, "name");
             case 8 -> nativeEntities(type, random.nextBoolean() ? "'old' as name" : "name");
             case 9 -> nativeScalars(type);
-            default -> hql(from, null, type);
+            default -> all(type);
         };
     }
 
-    private Step hql(String text, String name, Class<?> entity) {
-        return run(
+    private static Query hql(String text, String name, Class<?> entity) {
+        return new Query(
                 text.replace(Family.MODEL + ".", "").replaceAll("\\w+\\$", "").replace(":name", "'" + name + "'"),
                 text.contains("count(") ? null : entity,
                 scope -> {
@@ -76,8 +105,8 @@ final class Queries {
     }
 
     /** Such a query knows neither tenants nor restrictions, and may take its rows from anywhere. */
-    private Step nativeEntities(Class<?> type, String name) {
-        return run("sql select ..., " + name + " from " + type.getSimpleName(), type, scope -> {
+    private static Query nativeEntities(Class<?> type, String name) {
+        return new Query("sql select ..., " + name + " from " + type.getSimpleName(), type, scope -> {
             String table = scope.side().tableOf(type);
             String columns = scope.side().database().columnsOf(table).stream()
                     .map(column -> column.equalsIgnoreCase("name") ? name : column)
@@ -86,9 +115,9 @@ final class Queries {
         });
     }
 
-    private Step nativeScalars(Class<?> type) {
+    private Query nativeScalars(Class<?> type) {
         boolean namesTable = random.nextBoolean();
-        return run(
+        return new Query(
                 "sql select name from " + type.getSimpleName() + (namesTable ? ", naming the table" : ""),
                 null,
                 scope -> {
@@ -99,18 +128,13 @@ final class Queries {
                 });
     }
 
-    /** @param entity the class of the results, if the program may change them */
-    private Step run(String text, Class<?> entity, Function<Scope, SelectionQuery<?>> create) {
-        boolean isCacheable = random.nextInt(4) > 0;
-        boolean streams = random.nextInt(8) == 0 && !text.contains("fetch");
-        int depth = 1 + random.nextInt(2);
-        Expressions.Change change = entity != null && random.nextInt(4) == 0 ? values.change(entity) : null;
+    private static Step run(Query asked, boolean isCacheable, boolean streams, int depth, Expressions.Change change) {
         return new Step(
-                "query(" + text + ")" + (isCacheable ? ".cacheable()" : "") + (streams ? ".stream()" : ".list()")
+                "query(" + asked.text + ")" + (isCacheable ? ".cacheable()" : "") + (streams ? ".stream()" : ".list()")
                         + ", depth " + depth + (change == null ? "" : ", each" + change.text()),
                 change == null ? FLUSHES : WRITES,
                 scope -> {
-                    SelectionQuery<?> query = create.apply(scope).setCacheable(isCacheable);
+                    SelectionQuery<?> query = asked.create.apply(scope).setCacheable(isCacheable);
                     List<?> rows = streams ? streamed(query) : query.list();
                     List<?> sorted = rows.stream()
                             .sorted(Comparator.comparing(row -> Beans.show(row, 0)))

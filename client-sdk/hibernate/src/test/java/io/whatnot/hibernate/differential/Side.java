@@ -7,7 +7,6 @@ import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,7 +32,6 @@ final class Side implements AutoCloseable {
     private final Database database = new Database();
     private final LocalCluster cluster;
     private final List<SessionFactory> instances = new ArrayList<>();
-    private final Set<String> cached = new HashSet<>();
 
     Side(boolean hasCache, Variant variant, ClassLoader loader, List<Family> families) {
         this.cluster = hasCache ? new LocalCluster() : null;
@@ -79,7 +77,6 @@ final class Side implements AutoCloseable {
             if (!root.getMappedClass().isAnnotationPresent(Cacheable.class)) {
                 root.setCacheConcurrencyStrategy("read-write");
                 entity.setCached(true);
-                cached.add(entity.getClassName());
             }
         });
         return mapping.buildSessionFactory();
@@ -91,10 +88,6 @@ final class Side implements AutoCloseable {
 
     List<SessionFactory> instances() {
         return instances;
-    }
-
-    boolean isCached(Class<?> type) {
-        return cached.contains(type.getName());
     }
 
     private MappingMetamodel mapping() {
