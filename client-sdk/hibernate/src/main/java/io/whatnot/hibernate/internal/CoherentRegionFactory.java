@@ -27,7 +27,6 @@ import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.cache.spi.TimestampsRegion;
 import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.cfg.CacheSettings;
-import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.transaction.spi.TransactionCoordinatorBuilder;
@@ -70,8 +69,7 @@ public final class CoherentRegionFactory implements RegionFactory {
         }
         owner = factory;
         Dependents dependents = new Dependents(mapping, factory); // first, because the admission changes the mapping
-        Admission admission =
-                new Admission(mapping, factory.getServiceRegistry().getService(ConnectionProvider.class));
+        Admission admission = new Admission(mapping, factory);
         services = new CacheServices(admission, dependents, this::cluster, options().replicaLag);
     }
 

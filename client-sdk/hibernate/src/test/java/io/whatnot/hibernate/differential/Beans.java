@@ -122,6 +122,7 @@ final class Beans {
         return show(value, depth, true);
     }
 
+    @SuppressWarnings("JavaUtilDate")
     private static String show(Object value, int depth, boolean isOrdered) {
         if (value instanceof Collection<?> elements) {
             Stream<String> texts = elements.stream().map(element -> show(element, depth));

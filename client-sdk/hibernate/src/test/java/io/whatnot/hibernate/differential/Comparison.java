@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Runs programs with and without the cache. */
@@ -13,12 +14,9 @@ final class Comparison implements AutoCloseable {
 
     private final Side plain;
 
-    /** @param names a pattern for those of the families */
-    Comparison(Variant variant, String names) {
+    Comparison(Variant variant, Predicate<Family> chosen) {
         ClassLoader loader = variant.newLoader();
-        this.families = Family.all(loader).stream()
-                .filter(family -> family.name().matches(names))
-                .toList();
+        this.families = Family.all(loader).stream().filter(chosen).toList();
         this.plain = new Side(false, variant, loader, families);
         this.cached = new Side(true, variant, loader, families);
     }

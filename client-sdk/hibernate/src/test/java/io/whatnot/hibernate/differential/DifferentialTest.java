@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class DifferentialTest {
     private static final long FIRST_SEED = Long.getLong("seed", 1);
     private static final Duration TIME = Duration.ofSeconds(Long.getLong("seconds", 0));
-    private static final String FAMILY = System.getProperty("family", ".*");
+    private static final String FAMILY = System.getProperty("family", "");
 
     private static final int DIFFERENCES_MAX = 40;
     private static final int HIBERNATE =
@@ -36,10 +36,19 @@ final class DifferentialTest {
                 .filter(variant -> variant.name().matches(System.getProperty("variant", ".*")));
     }
 
+    /** A short run gives each family to one variant, and the next seed to the next. */
+    private static boolean isChosen(Family family, Variant variant) {
+        if (!FAMILY.isEmpty()) {
+            return family.name().matches(FAMILY);
+        }
+        return !TIME.isZero()
+                || Math.floorMod(family.name().hashCode() + FIRST_SEED, Variant.values().length) == variant.number;
+    }
+
     @ParameterizedTest
     @MethodSource("variants")
     void theCacheChangesNothingButTheSpeed(Variant variant) {
-        try (Comparison comparison = new Comparison(variant, FAMILY)) {
+        try (Comparison comparison = new Comparison(variant, family -> isChosen(family, variant))) {
             List<Family> families = comparison.families;
             List<String> differences = new ArrayList<>();
             long start = System.nanoTime();
@@ -48,7 +57,7 @@ final class DifferentialTest {
                 for (Family family : families) {
                     String repeat = "-Dvariant=%s -Dfamily=%s -Dseed=%d%n".formatted(variant, family.name(), seed);
                     comparison
-                            .check(family, Programs.of(seed * 10 + variant.ordinal(), family))
+                            .check(family, Programs.of(seed * 10 + variant.number, family))
                             .ifPresent(found -> differences.add(repeat + found));
                 }
                 seed++;

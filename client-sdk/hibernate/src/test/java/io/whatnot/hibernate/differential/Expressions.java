@@ -128,6 +128,7 @@ final class Expressions {
         return new Value("find(" + target.getSimpleName() + "#" + number + ")", scope -> scope.find(target, number));
     }
 
+    @SuppressWarnings("JavaUtilDate")
     private Value value(Type generic) {
         Class<?> type = raw(generic);
         int small = random.nextInt(3);
@@ -146,7 +147,7 @@ final class Expressions {
         } else if (type == String[].class) {
             return new Value("new String[] {x, " + small + "}", scope -> new String[] {"x", "" + small});
         } else if (type == StringBuilder.class) {
-            return new Value("new StringBuilder(" + small + ")", scope -> new StringBuilder().append(small));
+            return new Value("new StringBuilder(" + small + ")", scope -> new StringBuilder(Integer.toString(small)));
         } else if (type == Blob.class) {
             return new Value("a blob", scope -> blob());
         } else if (Collection.class.isAssignableFrom(type)) {

@@ -57,7 +57,9 @@ final class KnownFaultsTest {
     static void start() {
         comparison = new Comparison(
                 Variant.DEFAULTS,
-                "mutable-values|shared-id|arrays|resolved-filter|tenants|restrictions|on-delete|text-ids|uncached-joined");
+                family -> family.name()
+                        .matches(
+                                "mutable-values|shared-id|arrays|resolved-filter|tenants|restrictions|on-delete|text-ids|uncached-joined"));
     }
 
     @AfterAll
@@ -72,7 +74,8 @@ final class KnownFaultsTest {
         visit(ROLLBACK, session -> {
             Object account = cached(session, "from Mutables").get(0);
             ((Map<?, ?>) get(account, "settings")).clear();
-            return ((String[]) get(account, "words"))[0] = "admin";
+            Arrays.fill((String[]) get(account, "words"), "admin");
+            return account;
         });
         write(session -> set(cached(session, "from Mutables").get(0), "name", "b"));
 

@@ -13,6 +13,7 @@ import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
@@ -362,9 +363,9 @@ final class Programs {
                 step("in a child session: " + name(type, number) + change.text(), WRITES, scope -> {
                     try (Session child =
                             scope.session().sessionWithOptions().connection().openSession()) {
-                        on(type, number, "", WRITES, change.apply())
-                                .action()
-                                .apply(new Scope(scope.side(), scope.factory(), child, new ArrayList<>()));
+                        Scope inner = new Scope(scope.side(), scope.factory(), child, new ArrayList<>());
+                        Optional.ofNullable(inner.find(type, number))
+                                .ifPresent(entity -> change.apply().accept(inner, entity));
                         child.flush();
                     }
                 });

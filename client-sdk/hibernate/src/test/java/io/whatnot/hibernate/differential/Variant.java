@@ -6,9 +6,10 @@ import java.util.stream.Stream;
 
 /** Ways in which applications set up Hibernate. */
 enum Variant {
-    DEFAULTS(),
-    ENHANCED(),
+    DEFAULTS(0),
+    ENHANCED(1),
     TUNED(
+            2,
             "hibernate.jdbc.batch_size=10",
             "hibernate.order_updates=true",
             "hibernate.enable_lazy_load_no_trans=true",
@@ -18,9 +19,13 @@ enum Variant {
             "hibernate.cache.query_cache_layout=AUTO",
             "hibernate.cache.region_prefix=shop");
 
+    /** It goes into the seed. */
+    final int number;
+
     private final String settings;
 
-    Variant(String... settings) {
+    Variant(int number, String... settings) {
+        this.number = number;
         this.settings = String.join(" ", settings);
     }
 

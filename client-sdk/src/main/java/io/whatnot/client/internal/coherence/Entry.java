@@ -58,7 +58,8 @@ public final class Entry<V extends @Nullable Object> {
     /** Whether it would also be current if its load had begun at this earlier time of the cache's clock. */
     public boolean isUnwrittenSince(long nanos) {
         return isCurrent()
-                && times.lastWrite(key, groups).isBefore(nanos)
-                && times.lastUpdate(key).isBefore(nanos);
+                && (times.latest().isBefore(nanos)
+                        || (times.lastWrite(key, groups).isBefore(nanos)
+                                && times.lastUpdate(key).isBefore(nanos)));
     }
 }

@@ -109,6 +109,11 @@ final class WriteTimes {
         return latestGeneration;
     }
 
+    /** The latest write of any key. */
+    Moment latest() {
+        return latest;
+    }
+
     /** @param groups null if the key may be in any */
     Moment lastWrite(long key, long @Nullable [] groups) {
         Moment last = cleared.orLater(lastWrite(key));

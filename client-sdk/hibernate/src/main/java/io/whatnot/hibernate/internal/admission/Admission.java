@@ -22,6 +22,7 @@ import org.hibernate.engine.spi.CollectionKey;
 import org.hibernate.engine.spi.EntityHolder;
 import org.hibernate.engine.spi.LoadQueryInfluencers;
 import org.hibernate.engine.spi.PersistenceContext;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.generator.internal.TenantIdGeneration;
@@ -60,12 +61,16 @@ public final class Admission {
     private final ConnectionRules connections;
     private final Map<String, Refusal> byRole = new HashMap<>();
     private final Set<String> withOneToOne = new HashSet<>();
+    private final Set<String> withEagerParts = new HashSet<>();
     private final Set<String> withTenant = new HashSet<>();
     private final Set<Refusal> logged = ConcurrentHashMap.newKeySet();
 
     /** Call it before Hibernate builds its persisters, because it turns their caching off where Hibernate itself would fail. */
-    public Admission(Metadata mapping, @Nullable ConnectionProvider pool) {
-        this.connections = new ConnectionRules(pool);
+    public Admission(Metadata mapping, SessionFactoryImplementor factory) {
+        this.connections = new ConnectionRules(factory.getServiceRegistry().getService(ConnectionProvider.class));
+        if (!factory.getSessionFactoryOptions().isSecondLevelCacheEnabled()) {
+            return;
+        }
         MappingRules rules = new MappingRules(mapping);
         for (org.hibernate.mapping.Collection collection : mapping.getCollectionBindings()) {
             if (collection.getCacheConcurrencyStrategy() != null) {
@@ -80,6 +85,9 @@ public final class Admission {
                                 || (value instanceof org.hibernate.mapping.ManyToOne reference
                                         && reference.isLogicalOneToOne()))) {
                     withOneToOne.add(root.getEntityName());
+                }
+                if (MappingRules.valuesOf(root).anyMatch(MappingRules::isEager)) {
+                    withEagerParts.add(root.getEntityName());
                 }
                 if (MappingRules.hasTenant(root)) {
                     withTenant.add(root.getEntityName());
@@ -126,15 +134,15 @@ public final class Admission {
     // ---- hits and loads alike
 
     /** Also for its natural id. */
-    public @Nullable Refusal ofEntity(SharedSessionContractImplementor session, EntityPersister root) {
-        Refusal general = ofRole(session, root.getRootEntityName());
+    public @Nullable Refusal ofEntity(SharedSessionContractImplementor session, EntityPersister entity) {
+        Refusal general = ofRole(session, entity.getRootEntityName());
         LoadQueryInfluencers active = session.getLoadQueryInfluencers();
         if (general != null) {
             return general;
-        } else if (session instanceof StatelessSession && withOneToOne.contains(root.getRootEntityName())) {
+        } else if (session instanceof StatelessSession && withOneToOne.contains(entity.getRootEntityName())) {
             return Refusal.STATELESS;
         }
-        return hasFilterOnKeys(active) && root.isAffectedByEnabledFilters(active, true) ? Refusal.FILTER : null;
+        return hasFilterOnKeys(active) && entity.isAffectedByEnabledFilters(active, true) ? Refusal.FILTER : null;
     }
 
     /** The tenant is part of each key. */
@@ -203,11 +211,18 @@ public final class Admission {
 
     /**
      * Whether Hibernate can use this entry. It would spoil an entity of another class than it has asked for, or one whose row it is reading.
+     * And a load with joins can overtake the rows of a running native query, which may have other values.
      *
      * @param asked the class that the session wants
      */
-    public boolean fits(SharedSessionContractImplementor session, EntityPersister asked, Object id, CacheEntry entry) {
-        if (!asked.isSubclassEntityName(entry.getSubclass())) {
+    public boolean fits(
+            Origin origin,
+            SharedSessionContractImplementor session,
+            EntityPersister asked,
+            Object id,
+            CacheEntry entry) {
+        if (!asked.isSubclassEntityName(entry.getSubclass())
+                || (origin == Origin.NATIVE_QUERY && withEagerParts.contains(asked.getRootEntityName()))) {
             return false;
         }
         PersistenceContext entities = session.getPersistenceContextInternal();
@@ -219,14 +234,14 @@ public final class Admission {
     // ---- loads
 
     public @Nullable Refusal ofEntityFrom(
-            Origin origin, SharedSessionContractImplementor session, EntityPersister root, Object id) {
+            Origin origin, SharedSessionContractImplementor session, EntityPersister entity, Object id) {
         return switch (origin) {
             case LOADER, QUERY ->
-                withTenant.contains(root.getRootEntityName())
+                withTenant.contains(entity.getRootEntityName())
                                 && !isOfTenant(
                                         session,
                                         session.getPersistenceContextInternal()
-                                                .getEntity(session.generateEntityKey(id, root)))
+                                                .getEntity(session.generateEntityKey(id, entity)))
                         ? Refusal.OTHER_TENANT
                         : null;
             case QUERY_WITH_GRAPH -> Refusal.FETCH_PLAN;
@@ -281,12 +296,12 @@ public final class Admission {
         return null;
     }
 
-    /** @param isFresh whether the session has got its connection for this load */
+    /** Judges a load that is stored at once. A connection is fresh if the session has got it for this load. */
     public @Nullable Refusal withoutTransaction(SharedSessionContractImplementor session, boolean isFresh) {
         return connections.withoutTransaction(session, isFresh);
     }
 
-    /** @param sessionNanos when the session began or last committed */
+    /** Judges the loads of a transaction, whose session began or last committed at this time. */
     public Snapshot beforeCommit(SharedSessionContractImplementor session, long sessionNanos) {
         return connections.beforeCommit(session, sessionNanos);
     }

@@ -20,17 +20,18 @@ public final class Getters {
 
     /** Null also if this version has no such method. */
     public static @Nullable Object ifPresent(Object target, String name) {
-        Method getter = METHODS.get(target.getClass())
-                .computeIfAbsent(
-                        name,
-                        same -> Stream.of(target.getClass().getMethods())
-                                .filter(method -> method.getName().equals(name)
-                                        && method.getParameterCount() == 0
-                                        && method.trySetAccessible())
-                                .findAny())
-                .orElse(null);
+        Map<String, Optional<Method>> known = METHODS.get(target.getClass());
+        Optional<Method> found = known.get(name);
+        if (found == null) {
+            found = Stream.of(target.getClass().getMethods())
+                    .filter(method -> method.getName().equals(name)
+                            && method.getParameterCount() == 0
+                            && method.trySetAccessible())
+                    .findAny();
+            known.put(name, found);
+        }
         try {
-            return getter == null ? null : getter.invoke(target);
+            return found.isEmpty() ? null : found.get().invoke(target);
         } catch (ReflectiveOperationException e) {
             throw unsupported(e);
         }

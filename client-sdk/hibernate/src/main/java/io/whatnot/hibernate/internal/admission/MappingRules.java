@@ -15,6 +15,7 @@ import org.hibernate.mapping.BasicValue;
 import org.hibernate.mapping.Collection;
 import org.hibernate.mapping.Column;
 import org.hibernate.mapping.Component;
+import org.hibernate.mapping.Fetchable;
 import org.hibernate.mapping.Formula;
 import org.hibernate.mapping.IndexedCollection;
 import org.hibernate.mapping.ManyToOne;
@@ -105,6 +106,11 @@ final class MappingRules {
                 : Stream.of(value);
     }
 
+    static boolean isEager(Value value) {
+        return value instanceof Fetchable part
+                && (!part.isLazy() || part.getFetchMode() == org.hibernate.FetchMode.JOIN);
+    }
+
     static boolean hasTenant(PersistentClass entity) {
         return entity.getRootClass().getSubclassClosure().stream()
                 .<Object>flatMap(each -> each.getFilters().stream())
@@ -186,7 +192,10 @@ final class MappingRules {
                     reference.isIgnoreNotFound() || target.getWhere() != null || target.getSoftDeleteColumn() != null;
             return Stream.of(
                             when(!reference.isReferenceToPrimaryKey(), Refusal.UNIQUE_KEY, place),
-                            when(canBeHidden && !followsTargets, Refusal.UNKNOWN_MAPPING, place),
+                            when(
+                                    (canBeHidden && !followsTargets) || target.isConcreteProxy(),
+                                    Refusal.UNKNOWN_MAPPING,
+                                    place),
                             ofSql(target.getWhere(), place),
                             ofColumns(value, place))
                     .flatMap(findings -> findings);

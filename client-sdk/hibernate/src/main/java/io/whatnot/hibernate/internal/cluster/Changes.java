@@ -31,7 +31,7 @@ public final class Changes {
         }
     }
 
-    /** @param id disassembled */
+    /** Adds one row, by its disassembled id. */
     public void add(long role, @Nullable Object id) {
         if (groups.contains(role)) {
             return;

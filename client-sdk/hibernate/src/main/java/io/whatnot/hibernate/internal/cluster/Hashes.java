@@ -89,7 +89,7 @@ public final class Hashes {
 
     /** Keeps it apart from the ids of owners. */
     static Object asElement(Object id) {
-        return new Object[] {Boolean.TRUE, id};
+        return new Object[] {true, id};
     }
 
     /** Whether the hash covers all spellings of an id. Collations disagree on the others: ä can equal a or ae, and ø can equal o. */

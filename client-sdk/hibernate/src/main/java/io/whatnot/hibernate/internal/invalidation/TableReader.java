@@ -11,7 +11,7 @@ sealed interface TableReader {
 
     void add(RowWrite write, Changes changes);
 
-    /** @param ignored the one-to-many collections whose columns in this table the entity does not map */
+    /** An entity. It ignores the one-to-many collections whose columns it does not map. */
     record OfEntity(long role, KeyColumns id, Set<CollectionPersister> ignored) implements TableReader {
         @Override
         public void add(RowWrite write, Changes changes) {

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds in the mapping which cached roles read each table. Hibernate itself knows of neither an inverse side nor a second mapping. */
 final class TableReaders {
-    private final Set<String> cached;
+
     private final List<EntityPersister> entities = new ArrayList<>();
     private final List<CollectionPersister> collections = new ArrayList<>();
 
@@ -41,7 +41,7 @@ final class TableReaders {
 
     /** @param cached the names of root entities, and the roles of collections */
     TableReaders(MappingMetamodel mapping, Set<String> cached) {
-        this.cached = cached;
+
         mapping.forEachEntityDescriptor(entities::add);
         mapping.forEachCollectionDescriptor(collections::add);
         entities.forEach(entity -> know(entity.getPropertySpaces()));

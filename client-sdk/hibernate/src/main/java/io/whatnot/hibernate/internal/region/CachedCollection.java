@@ -39,7 +39,7 @@ final class CachedCollection extends CachedRole implements CollectionDataAccess 
 
     @Override
     @Nullable
-    Refusal refusal(SharedSessionContractImplementor session) {
+    Refusal refusal(SharedSessionContractImplementor session, Key key) {
         return admission.ofCollection(session, persister());
     }
 

@@ -20,10 +20,6 @@ final class CachedEntity extends CachedRole implements EntityDataAccess {
         super(region, config, factory);
     }
 
-    private EntityPersister entity() {
-        return factory.getMappingMetamodel().getEntityDescriptor(name);
-    }
-
     @Override
     public Object generateCacheKey(
             Object id, EntityPersister persister, SessionFactoryImplementor same, @Nullable String tenant) {
@@ -32,8 +28,8 @@ final class CachedEntity extends CachedRole implements EntityDataAccess {
 
     @Override
     @Nullable
-    Refusal refusal(SharedSessionContractImplementor session) {
-        return admission.ofEntity(session, entity());
+    Refusal refusal(SharedSessionContractImplementor session, Key key) {
+        return admission.ofEntity(session, key.entity());
     }
 
     @Override
@@ -44,17 +40,19 @@ final class CachedEntity extends CachedRole implements EntityDataAccess {
 
     @Override
     boolean fits(SharedSessionContractImplementor session, Key key, Object value) {
-        return admission.fits(session, key.entity(), key.id(), (CacheEntry) value);
+        return admission.fits(SessionContext.of(session).origin(), session, key.entity(), key.id(), (CacheEntry) value);
     }
 
     @Override
     LongStream itemsOf(SharedSessionContractImplementor session, Key key, Object value) {
-        return itemsOfRow(session, entity(), key.id(), getCacheKeyId(key));
+        return itemsOfRow(session, key.entity(), key.id(), getCacheKeyId(key));
     }
 
     @Override
     void addDependents(Changes changes) {
-        region.services().dependents().addOtherReaders(entity(), changes);
+        region.services()
+                .dependents()
+                .addOtherReaders(factory.getMappingMetamodel().getEntityDescriptor(name), changes);
     }
 
     @Override

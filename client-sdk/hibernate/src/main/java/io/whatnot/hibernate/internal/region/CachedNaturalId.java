@@ -20,10 +20,6 @@ final class CachedNaturalId extends CachedRole implements NaturalIdDataAccess {
         super(region, config, factory);
     }
 
-    private EntityPersister entity() {
-        return factory.getMappingMetamodel().getEntityDescriptor(name);
-    }
-
     @Override
     public Object generateCacheKey(Object values, EntityPersister persister, SharedSessionContractImplementor session) {
         return new Key(values, persister, DefaultCacheKeysFactory.staticCreateNaturalIdKey(values, persister, session));
@@ -36,8 +32,8 @@ final class CachedNaturalId extends CachedRole implements NaturalIdDataAccess {
 
     @Override
     @Nullable
-    Refusal refusal(SharedSessionContractImplementor session) {
-        return admission.ofEntity(session, entity());
+    Refusal refusal(SharedSessionContractImplementor session, Key key) {
+        return admission.ofEntity(session, key.entity());
     }
 
     /** Several rows can have one with a null. Hibernate also offers it after a hit of the entity, which is no reason for the log. */
@@ -51,7 +47,8 @@ final class CachedNaturalId extends CachedRole implements NaturalIdDataAccess {
 
     @Override
     LongStream itemsOf(SharedSessionContractImplementor session, Key key, Object id) {
-        return itemsOfRow(session, entity(), id, entity().getIdentifierType().disassemble(id, factory));
+        return itemsOfRow(
+                session, key.entity(), id, key.entity().getIdentifierType().disassemble(id, factory));
     }
 
     @Override

@@ -48,7 +48,7 @@ abstract class CachedRole implements CachedDomainDataAccess {
     }
 
     /** Why the session gets no hit and stores no load. */
-    abstract @Nullable Refusal refusal(SharedSessionContractImplementor session);
+    abstract @Nullable Refusal refusal(SharedSessionContractImplementor session, Key key);
 
     /** Whether this load may be stored. */
     abstract boolean admits(SharedSessionContractImplementor session, Key key, Object value);
@@ -93,7 +93,7 @@ abstract class CachedRole implements CachedDomainDataAccess {
     @Override
     public @Nullable Object get(SharedSessionContractImplementor session, Object key) {
         Key own = (Key) key;
-        Object value = admission.admits(name, refusal(session)) && !admission.isRemoving(session)
+        Object value = admission.admits(name, refusal(session, own)) && !admission.isRemoving(session)
                 ? region.get(SessionContext.of(session), own.stored)
                 : null;
         return value != null && fits(session, own, value) ? value : null;
@@ -108,7 +108,7 @@ abstract class CachedRole implements CachedDomainDataAccess {
     public boolean putFromLoad(
             SharedSessionContractImplementor session, Object key, Object value, @Nullable Object version) {
         Key own = (Key) key;
-        return admission.admits(name, refusal(session))
+        return admission.admits(name, refusal(session, own))
                 && (!session.getCacheMode().isGetEnabled() || !region.contains(own.stored))
                 && admits(session, own, value)
                 && SessionContext.of(session)
@@ -152,7 +152,9 @@ abstract class CachedRole implements CachedDomainDataAccess {
     }
 
     @Override
-    public void removeAll(SharedSessionContractImplementor session) {}
+    public void removeAll(SharedSessionContractImplementor session) {
+        SessionContext.of(session).writes(changes -> changes.addGroup(role));
+    }
 
     @Override
     public @Nullable SoftLock lockRegion() {

@@ -2,6 +2,7 @@ package io.whatnot.hibernate.internal.session;
 
 import io.whatnot.hibernate.internal.admission.Admission;
 import io.whatnot.hibernate.internal.admission.Getters;
+import io.whatnot.hibernate.internal.admission.Origin;
 import io.whatnot.hibernate.internal.admission.Refusal;
 import io.whatnot.hibernate.internal.admission.SqlText;
 import io.whatnot.hibernate.internal.cluster.Hashes;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.hibernate.query.results.ResultSetMapping;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperation;
@@ -71,14 +73,21 @@ public final class CachedQuery {
             admission.admits(SUBJECT, Refusal.UNKNOWN_ARGUMENT);
             return null;
         }
+        boolean isNative = context.origin == Origin.NATIVE_QUERY;
         return new CachedQuery(
                 services,
                 arguments,
                 resultTypesOf(statement),
-                // A native query that declares no table may read any.
-                () -> tables.isEmpty()
-                        ? LongStream.of(Hashes.ANY_TABLE)
+                () -> isNative
+                        ? tablesOfNative(tables, sql)
                         : services.dependents().tablesOf(tables, sql.names()));
+    }
+
+    /** One that declares no table may read any. Hibernate may have declared those of its result unasked, so any word may be another one. */
+    private static LongStream tablesOfNative(Set<String> declared, SqlText sql) {
+        return declared.isEmpty()
+                ? LongStream.of(Hashes.ANY_TABLE)
+                : Stream.concat(declared.stream(), sql.names().stream()).mapToLong(Hashes::table);
     }
 
     private static List<?> resultTypesOf(JdbcOperation statement) {
@@ -115,6 +124,7 @@ public final class CachedQuery {
         }
     }
 
+    @SuppressWarnings("JavaUtilDate") // drivers take it
     private static @Nullable Object comparable(@Nullable Object value) throws SQLException {
         if (value == null || QueryResult.isImmutable(value)) {
             return value;

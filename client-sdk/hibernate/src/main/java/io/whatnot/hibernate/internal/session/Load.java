@@ -7,6 +7,7 @@ import io.whatnot.client.internal.coherence.Entry;
  *
  * @param items the hashes of all that it depends on
  */
+@SuppressWarnings("ArrayRecordComponent") // the entry shares the array, and nobody compares loads
 public record Load(Entry<Object> entry, long[] items) {
     /** Where loads go when they are known to be committed data. */
     public interface Store {

@@ -137,6 +137,20 @@ public final class StatementListener extends JdbcServicesImpl {
             Method method,
             @Nullable Object[] arguments)
             throws Throwable {
+        ResultsConsumer<?, ?> consumer =
+                (ResultsConsumer<?, ?>) Objects.requireNonNull(arguments[arguments.length - 1]);
+        boolean isCacheable = Boolean.TRUE.equals(execution.getQueryOptions().isResultCachingEnabled())
+                && consumer.canResultsBeCached()
+                && execution
+                        .getSession()
+                        .getFactory()
+                        .getSessionFactoryOptions()
+                        .isQueryCacheEnabled();
+        if (!isCacheable
+                && context.origin == Origin.QUERY
+                && statement.getSqlString().startsWith("select ")) {
+            return proceed(method, arguments); // most queries need no scan
+        }
         SqlText sql = SqlText.of(statement.getSqlString());
         @SuppressWarnings("unchecked") // so Hibernate declares it
         Set<String> tables = Objects.requireNonNullElse(
@@ -145,15 +159,7 @@ public final class StatementListener extends JdbcServicesImpl {
             // only its result's
             noteWrite(context, context.origin == Origin.QUERY ? tables : null, sql.names());
         }
-        ResultsConsumer<?, ?> consumer =
-                (ResultsConsumer<?, ?>) Objects.requireNonNull(arguments[arguments.length - 1]);
-        if (!Boolean.TRUE.equals(execution.getQueryOptions().isResultCachingEnabled())
-                || !consumer.canResultsBeCached()
-                || !execution
-                        .getSession()
-                        .getFactory()
-                        .getSessionFactoryOptions()
-                        .isQueryCacheEnabled()) {
+        if (!isCacheable) {
             return proceed(method, arguments);
         }
         CachedQuery query = CachedQuery.ifAdmitted(
@@ -177,7 +183,7 @@ public final class StatementListener extends JdbcServicesImpl {
         arguments[arguments.length - 1] = Interception.of(
                 ResultsConsumer.class,
                 (proxy, call, values) -> call.getName().equals("canResultsBeCached")
-                        ? Boolean.FALSE
+                        ? (Object) false
                         : Interception.proceed(consumer, call, values));
         return proceed(method, arguments);
     }

@@ -12,6 +12,7 @@ import jakarta.persistence.ManyToOne;
 import jakarta.persistence.MapsId;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.OneToOne;
+import jakarta.persistence.PrimaryKeyJoinColumn;
 import java.util.HashSet;
 import java.util.Set;
 import org.hibernate.annotations.Any;
@@ -72,7 +73,7 @@ public final class Associations {
 
     @Entity(name = "Customer")
     public static class Customer extends Row {
-        int visits;
+        Integer visits;
 
         @OneToOne(mappedBy = "customer")
         @Derived
@@ -85,6 +86,17 @@ public final class Associations {
         @OneToOne
         Customer customer;
     }
+
+    @Entity(name = "Pilot")
+    public static class Pilot extends Row {
+        @OneToOne
+        @PrimaryKeyJoinColumn
+        @Derived
+        Logbook logbook;
+    }
+
+    @Entity(name = "Logbook")
+    public static class Logbook extends Row {}
 
     @Entity(name = "Supplier")
     public static class Supplier extends Row {

@@ -13,6 +13,7 @@ import jakarta.persistence.SecondaryTable;
 import jakarta.persistence.Table;
 import java.util.HashSet;
 import java.util.Set;
+import org.hibernate.annotations.ConcreteProxy;
 import org.hibernate.annotations.Formula;
 import org.hibernate.annotations.Immutable;
 import org.hibernate.annotations.Subselect;
@@ -40,6 +41,22 @@ public final class Hierarchies {
 
         @ElementCollection
         Set<String> songs = new HashSet<>();
+    }
+
+    @Entity(name = "Vessel")
+    @ConcreteProxy
+    public static class Vessel extends Row {}
+
+    @Entity(name = "Ferry")
+    public static class Ferry extends Vessel {
+        Integer seats;
+    }
+
+    @Entity(name = "Voyage")
+    @NotStored
+    public static class Voyage extends Row {
+        @ManyToOne(fetch = FetchType.LAZY)
+        Vessel vessel;
     }
 
     @Entity(name = "Bank")

@@ -108,22 +108,22 @@ public final class Identifiers {
         String name;
     }
 
-    public static final class Initials implements AttributeConverter<Values.Colour, String> {
+    public static final class Prefixed implements AttributeConverter<Values.Colour, String> {
         @Override
         public String convertToDatabaseColumn(Values.Colour colour) {
-            return colour == null ? null : "c" + colour.ordinal();
+            return colour == null ? null : "c" + colour;
         }
 
         @Override
         public Values.Colour convertToEntityAttribute(String text) {
-            return text == null ? null : Values.Colour.values()[text.charAt(1) - '0'];
+            return text == null ? null : Values.Colour.valueOf(text.substring(1));
         }
     }
 
     @Embeddable
     public record Sku(
             Long series,
-            @Convert(converter = Initials.class) Values.Colour colour,
+            @Convert(converter = Prefixed.class) Values.Colour colour,
             BigDecimal width) implements Serializable {}
 
     @Entity(name = "ByEmbedded")

@@ -6,6 +6,7 @@ import jakarta.persistence.Column;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Embeddable;
 import jakarta.persistence.Entity;
+import jakarta.persistence.EnumType;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.JoinColumn;
 import jakarta.persistence.JoinTable;
@@ -13,6 +14,7 @@ import jakarta.persistence.ManyToMany;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.MapKey;
 import jakarta.persistence.MapKeyColumn;
+import jakarta.persistence.MapKeyEnumerated;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.OrderBy;
 import jakarta.persistence.OrderColumn;
@@ -33,6 +35,7 @@ import org.hibernate.annotations.DynamicInsert;
 import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.annotations.Fetch;
 import org.hibernate.annotations.FetchMode;
+import org.hibernate.annotations.Immutable;
 import org.hibernate.annotations.SQLRestriction;
 import org.hibernate.annotations.SortNatural;
 
@@ -117,6 +120,28 @@ public final class Plurals {
         @ManyToOne
         @JoinColumn(updatable = false)
         Team former;
+    }
+
+    @Entity(name = "Book")
+    public static class Book extends Row {
+        @OneToMany(mappedBy = "book")
+        @MapKey(name = "id")
+        @Fetch(FetchMode.JOIN)
+        Map<Long, Chapter> chapters = new HashMap<>();
+
+        @ElementCollection
+        @MapKeyEnumerated(EnumType.STRING)
+        Map<Values.Colour, Values.Point> stamps = new HashMap<>();
+
+        @ElementCollection
+        @Immutable
+        Set<String> authors = new HashSet<>();
+    }
+
+    @Entity(name = "Chapter")
+    public static class Chapter extends Row {
+        @ManyToOne
+        Book book;
     }
 
     @Entity(name = "Board")
