@@ -57,7 +57,7 @@ final class Comparison implements AutoCloseable {
 
     private static List<String> outcome(Side side, Family family, Visit visit, Set<String> tables) {
         List<String> lines = new ArrayList<>(side.run(visit));
-        lines.removeIf(line -> family.fetchesInBatches() && line.startsWith(Side.AFTERWARDS));
+        lines.removeIf(line -> family.loadsNeighboursEarly() && line.startsWith(Side.AFTERWARDS));
         tables.forEach(
                 table -> lines.add("table " + table + ": " + side.database().rowsOf(table)));
         return lines;

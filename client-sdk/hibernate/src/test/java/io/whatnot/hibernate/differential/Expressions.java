@@ -147,7 +147,7 @@ final class Expressions {
         } else if (type == String[].class) {
             return new Value("new String[] {x, " + small + "}", scope -> new String[] {"x", "" + small});
         } else if (type == StringBuilder.class) {
-            return new Value("new StringBuilder(" + small + ")", scope -> new StringBuilder(Integer.toString(small)));
+            return new Value("new StringBuilder(" + small + ")", scope -> text(small));
         } else if (type == Blob.class) {
             return new Value("a blob", scope -> blob());
         } else if (Collection.class.isAssignableFrom(type)) {
@@ -171,7 +171,11 @@ final class Expressions {
         return Value.of(Ids.value(type, number()));
     }
 
-    private static Blob blob() {
+    private static StringBuilder text(int number) {
+ return new StringBuilder().append(number).reverse();
+}
+
+ private static Blob blob() {
         try {
             return new SerialBlob(new byte[] {1});
         } catch (SQLException e) {

@@ -61,8 +61,8 @@ record Family(String name, List<Class<?>> types) {
             """;
 
     /** Then it depends on the hits which lazy neighbours get loaded, and when. The manual lists that as a difference. */
-    boolean fetchesInBatches() {
-        return name.equals("batches");
+    boolean loadsNeighboursEarly() {
+        return name.equals("batches") || name.equals("concrete-proxy");
     }
 
     static List<Family> all(ClassLoader loader) {

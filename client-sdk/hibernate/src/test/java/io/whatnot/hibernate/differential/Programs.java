@@ -120,10 +120,10 @@ final class Programs {
             return visit(false, steps(this::read), choice == 6 ? End.NO_TRANSACTION : End.COMMIT);
         }
         List<Step> steps =
-                family.fetchesInBatches() ? List.of(write()) : steps(() -> random.nextInt(5) < 2 ? read() : write());
+                family.loadsNeighboursEarly() ? List.of(write()) : steps(() -> random.nextInt(5) < 2 ? read() : write());
         return visit(
                 false,
-                random.nextInt(3) == 0 && !family.fetchesInBatches() ? interleaved(steps) : steps,
+                random.nextInt(3) == 0 && !family.loadsNeighboursEarly() ? interleaved(steps) : steps,
                 random.nextInt(4) == 0 ? End.ROLLBACK : End.COMMIT);
     }
 

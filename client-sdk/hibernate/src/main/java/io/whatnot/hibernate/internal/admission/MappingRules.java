@@ -192,8 +192,7 @@ final class MappingRules {
                     reference.isIgnoreNotFound() || target.getWhere() != null || target.getSoftDeleteColumn() != null;
             return Stream.of(
                             when(!reference.isReferenceToPrimaryKey(), Refusal.UNIQUE_KEY, place),
-                            when(
-                                    (canBeHidden && !followsTargets) || target.isConcreteProxy(),
+                            when(canBeHidden && !followsTargets,
                                     Refusal.UNKNOWN_MAPPING,
                                     place),
                             ofSql(target.getWhere(), place),

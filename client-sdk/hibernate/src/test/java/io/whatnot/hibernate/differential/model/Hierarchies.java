@@ -53,7 +53,6 @@ public final class Hierarchies {
     }
 
     @Entity(name = "Voyage")
-    @NotStored
     public static class Voyage extends Row {
         @ManyToOne(fetch = FetchType.LAZY)
         Vessel vessel;
