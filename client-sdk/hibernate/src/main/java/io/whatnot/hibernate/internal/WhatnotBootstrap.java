@@ -1,7 +1,7 @@
 package io.whatnot.hibernate.internal;
 
 import io.whatnot.hibernate.internal.region.NoTimestamps;
-import io.whatnot.hibernate.internal.session.PersistListener;
+import io.whatnot.hibernate.internal.session.LoadListener;
 import io.whatnot.hibernate.internal.session.ReadOnlyListener;
 import io.whatnot.hibernate.internal.session.RowListener;
 import io.whatnot.hibernate.internal.session.StatementListener;
@@ -75,7 +75,7 @@ public final class WhatnotBootstrap implements ServiceContributor, Integrator {
             require(factory, MutationExecutorService.class, RowListener.class);
             cache.serve(metadata, factory);
             EventListenerRegistry events = factory.getServiceRegistry().requireService(EventListenerRegistry.class);
-            PersistListener.addTo(events);
+            LoadListener.addTo(events);
             ReadOnlyListener.addTo(events);
             factory.addObserver(new SessionFactoryObserver() {
                 private static final long serialVersionUID = 1;

@@ -172,10 +172,10 @@ final class Expressions {
     }
 
     private static StringBuilder text(int number) {
- return new StringBuilder().append(number).reverse();
-}
+        return new StringBuilder().append(number).reverse();
+    }
 
- private static Blob blob() {
+    private static Blob blob() {
         try {
             return new SerialBlob(new byte[] {1});
         } catch (SQLException e) {

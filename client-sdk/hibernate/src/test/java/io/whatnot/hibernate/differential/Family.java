@@ -29,6 +29,7 @@ record Family(String name, List<Class<?>> types) {
             one-to-one          Associations  Citizen Passport
             shared-id           Associations  Customer Profile
             same-key            Associations  Logbook Pilot
+            negative-version    Associations  Manual Figure
             unique-key          Associations  Supplier Delivery
             not-found           Associations  Page Bookmark
             any                 Associations  Photo Clip Remark
@@ -48,6 +49,7 @@ record Family(String name, List<Class<?>> types) {
             single-table        Hierarchies   Zoo Animal Bird
             joined              Hierarchies   Bank Payment Cheque
             concrete-proxy      Hierarchies   Vessel Ferry Voyage
+            batched-subclass    Hierarchies   Tool Drill Loan
             table-per-class     Hierarchies   Drawing Shape Disc
             secondary-table     Hierarchies   Employee
             second-mappings     Hierarchies   Stock StockName StockView Warehouse
@@ -62,7 +64,7 @@ record Family(String name, List<Class<?>> types) {
 
     /** Then it depends on the hits which lazy neighbours get loaded, and when. The manual lists that as a difference. */
     boolean loadsNeighboursEarly() {
-        return name.equals("batches") || name.equals("concrete-proxy");
+        return name.startsWith("batche") || name.equals("concrete-proxy");
     }
 
     static List<Family> all(ClassLoader loader) {

@@ -119,8 +119,9 @@ final class Programs {
         } else if (choice < 12) {
             return visit(false, steps(this::read), choice == 6 ? End.NO_TRANSACTION : End.COMMIT);
         }
-        List<Step> steps =
-                family.loadsNeighboursEarly() ? List.of(write()) : steps(() -> random.nextInt(5) < 2 ? read() : write());
+        List<Step> steps = family.loadsNeighboursEarly()
+                ? List.of(write())
+                : steps(() -> random.nextInt(5) < 2 ? read() : write());
         return visit(
                 false,
                 random.nextInt(3) == 0 && !family.loadsNeighboursEarly() ? interleaved(steps) : steps,
@@ -220,17 +221,7 @@ final class Programs {
                         "getReference(" + name(type, number) + "), depth " + depth,
                         READS,
                         scope -> scope.show(scope.session().getReference(type, Ids.of(type, number)), depth));
-            case 1 ->
-                new Step(
-                        "multiLoad(" + name(type, 1) + ", " + name(type, number) + ")",
-                        FLUSHES,
-                        scope -> scope.show(
-                                scope.session()
-                                        .byMultipleIds(type)
-                                        .enableSessionCheck(true)
-                                        .with(CacheMode.NORMAL)
-                                        .multiLoad(Ids.of(type, 1), Ids.of(type, number)),
-                                1));
+            case 1 -> multiLoad(type, number);
             case 2 -> findWithGraph(type, number);
             case 3 -> setting();
             case 4, 5, 6, 7, 8 -> queries.select(type);
@@ -247,6 +238,20 @@ final class Programs {
                 "find(" + name(type, number) + "), depth " + depth,
                 READS,
                 scope -> scope.show(scope.find(type, number), depth));
+    }
+
+    private Step multiLoad(Class<?> type, int number) {
+        boolean checksSession = random.nextBoolean();
+        return new Step(
+                "multiLoad(" + name(type, 1) + ", " + name(type, number) + "), session check " + checksSession,
+                FLUSHES,
+                scope -> scope.show(
+                        scope.session()
+                                .byMultipleIds(type)
+                                .enableSessionCheck(checksSession)
+                                .with(CacheMode.NORMAL)
+                                .multiLoad(Ids.of(type, 1), Ids.of(type, number)),
+                        1));
     }
 
     private Step findWithGraph(Class<?> type, int number) {

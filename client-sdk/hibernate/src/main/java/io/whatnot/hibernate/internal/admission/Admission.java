@@ -26,6 +26,7 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.generator.internal.TenantIdGeneration;
+import org.hibernate.loader.ast.spi.MultiIdEntityLoader;
 import org.hibernate.mapping.PersistentClass;
 import org.hibernate.mapping.RootClass;
 import org.hibernate.metamodel.mapping.AttributeMappingsList;
@@ -45,6 +46,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Admission {
     private static final Logger LOG = LoggerFactory.getLogger("io.whatnot.hibernate");
+    private static final int CALLERS_MAX = 12;
+    private static final StackWalker CALLERS =
+            StackWalker.getInstance(Set.of(StackWalker.Option.RETAIN_CLASS_REFERENCE), CALLERS_MAX + 2);
 
     /**
      * What a transaction has read from.
@@ -71,7 +75,8 @@ public final class Admission {
         if (!factory.getSessionFactoryOptions().isSecondLevelCacheEnabled()) {
             return;
         }
-        MappingRules rules = new MappingRules(mapping);
+        MappingRules rules =
+                new MappingRules(mapping, factory.getSessionFactoryOptions().getDefaultBatchFetchSize());
         for (org.hibernate.mapping.Collection collection : mapping.getCollectionBindings()) {
             if (collection.getCacheConcurrencyStrategy() != null) {
                 leaveOut(
@@ -229,6 +234,16 @@ public final class Admission {
         EntityHolder holder =
                 entities.isLoadFinished() ? null : entities.getEntityHolder(session.generateEntityKey(id, asked));
         return holder == null || holder.getEntityInitializer() == null;
+    }
+
+    /**
+     * Two callers go wrong with a hit, and only the stack tells them from others. A load of several ids would overwrite the session's
+     * changes, or return duplicates. And the test whether an entity is new would make {@code persist} throw another exception.
+     */
+    public boolean callerCanUseHits() {
+        return CALLERS.walk(frames -> frames.limit(CALLERS_MAX)
+                .noneMatch(frame -> MultiIdEntityLoader.class.isAssignableFrom(frame.getDeclaringClass())
+                        || frame.getMethodName().equals("isTransient")));
     }
 
     // ---- loads

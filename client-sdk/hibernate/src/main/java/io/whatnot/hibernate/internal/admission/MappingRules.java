@@ -1,6 +1,7 @@
 package io.whatnot.hibernate.internal.admission;
 
 import java.io.Serializable;
+import java.lang.reflect.Constructor;
 import java.sql.Blob;
 import java.sql.Clob;
 import java.util.Calendar;
@@ -27,15 +28,19 @@ import org.hibernate.mapping.RootClass;
 import org.hibernate.mapping.ToOne;
 import org.hibernate.mapping.Value;
 import org.hibernate.type.CustomType;
+import org.hibernate.type.UserComponentType;
 import org.jspecify.annotations.Nullable;
 
 /** The kinds of mapping for which a hit is known to equal a load. The differential test has each of them. */
 final class MappingRules {
     /** @param place the attribute, entity or collection that is the cause */
     record Finding(Refusal refusal, String place) {
-        /** Hibernate fails when it makes such an entry, before the cache could refuse it. */
+        /** Hibernate goes wrong as soon as it takes this for cached, before the cache could refuse it. */
         boolean breaksHibernate() {
-            return refusal == Refusal.LARGE_OBJECT || refusal == Refusal.NOT_SERIALIZABLE;
+            return switch (refusal) {
+                case LARGE_OBJECT, NOT_SERIALIZABLE, UNIQUE_KEY, BATCHED_REFERENCE, NEGATIVE_VERSION -> true;
+                default -> false;
+            };
         }
     }
 
@@ -48,9 +53,11 @@ final class MappingRules {
             List.of(java.util.Collection.class, Map.class, Date.class, Calendar.class, Appendable.class);
 
     private final Metadata mapping;
+    private final int defaultBatchSize;
 
-    MappingRules(Metadata mapping) {
+    MappingRules(Metadata mapping, int defaultBatchSize) {
         this.mapping = mapping;
+        this.defaultBatchSize = defaultBatchSize;
     }
 
     /** Covers the subclasses too, because they share the root's entries. */
@@ -74,12 +81,52 @@ final class MappingRules {
                                                                 reference.getReferencedEntityName()))),
                                 Refusal.REFERENCE_TO_TENANT,
                                 name),
+                        // It is its own id. A load fills the object that was passed, and a hit makes another.
+                        when(
+                                root.hasEmbeddedIdentifier() && root.getIdentifierMapper() == null,
+                                Refusal.UNKNOWN_MAPPING,
+                                name),
+                        valuesOf(root)
+                                .flatMap(value ->
+                                        value instanceof ToOne reference ? ofTarget(reference, name) : Stream.empty()),
                         ofSql(root.getWhere(), name),
                         root.getDiscriminator() == null
                                 ? Stream.<Finding>empty()
                                 : ofColumns(root.getDiscriminator(), name),
                         root.getSubclassClosure().stream().flatMap(this::ofClass))
                 .flatMap(findings -> findings);
+    }
+
+    private Stream<Finding> ofTarget(ToOne reference, String owner) {
+        PersistentClass target = mapping.getEntityBinding(reference.getReferencedEntityName());
+        boolean isBatched =
+                target.isLazy() && (target.getBatchSize() < 0 ? defaultBatchSize : target.getBatchSize()) > 1;
+        boolean mayBeMissing = reference instanceof ManyToOne many && many.isIgnoreNotFound();
+        return Stream.concat(
+                when(
+                        isBatched && (mayBeMissing || (!reference.isLazy() && target.hasSubclasses())),
+                        Refusal.BATCHED_REFERENCE,
+                        owner),
+                when(
+                        target.getSubclassClosure().stream().anyMatch(MappingRules::hasNegativeVersion),
+                        Refusal.NEGATIVE_VERSION,
+                        owner));
+    }
+
+    /** Hibernate too makes an instance, to learn the version of an unsaved one. */
+    private static boolean hasNegativeVersion(PersistentClass entity) {
+        if (!entity.isVersioned() || entity.getClassName() == null) {
+            return false;
+        }
+        try {
+            Constructor<?> empty = entity.getMappedClass().getDeclaredConstructor();
+            empty.setAccessible(true);
+            return entity.getVersion().getGetter(entity.getMappedClass()).get(empty.newInstance())
+                            instanceof Number version
+                    && version.longValue() < 0;
+        } catch (ReflectiveOperationException e) { // as for an abstract class
+            return false;
+        }
     }
 
     private static boolean isPlain(Value id) {
@@ -179,6 +226,10 @@ final class MappingRules {
         if (value instanceof BasicValue basic) {
             return Stream.concat(ofBasic(basic, place), ofColumns(value, place));
         } else if (value instanceof Component embedded) {
+            if (embedded.getType() instanceof UserComponentType<?> custom
+                    && !Serializable.class.isAssignableFrom(custom.getReturnedClass())) {
+                return when(true, Refusal.NOT_SERIALIZABLE, place);
+            }
             return Stream.concat(
                     when(
                             embedded.isDynamic() || embedded.isPolymorphic() || embedded.getAggregateColumn() != null,
@@ -192,9 +243,7 @@ final class MappingRules {
                     reference.isIgnoreNotFound() || target.getWhere() != null || target.getSoftDeleteColumn() != null;
             return Stream.of(
                             when(!reference.isReferenceToPrimaryKey(), Refusal.UNIQUE_KEY, place),
-                            when(canBeHidden && !followsTargets,
-                                    Refusal.UNKNOWN_MAPPING,
-                                    place),
+                            when(canBeHidden && !followsTargets, Refusal.UNKNOWN_MAPPING, place),
                             ofSql(target.getWhere(), place),
                             ofColumns(value, place))
                     .flatMap(findings -> findings);

@@ -11,6 +11,10 @@ public enum Refusal {
     OWN_SQL(
             "its SQL may read more than the row: it has a subquery, the time, or a function that the cache does not know"),
     UNIQUE_KEY("it refers to a column other than the id"),
+    BATCHED_REFERENCE(
+            "Hibernate would put a proxy into an eager reference whose target is loaded in batches, and may be missing or of a subclass"),
+    NEGATIVE_VERSION(
+            "it refers to an entity whose version starts below 0, which Hibernate can take for unsaved while it loads it"),
     REFERENCE_IN_ID("its id has a reference, whose target a hit would load. Map that with @MapsId"),
     REFERENCE_TO_TENANT("all tenants share it, but it refers to the row of one"),
     UNCACHED_ELEMENTS("its elements are not cached, so a hit would need a statement for each"),

@@ -40,7 +40,9 @@ final class CachedEntity extends CachedRole implements EntityDataAccess {
 
     @Override
     boolean fits(SharedSessionContractImplementor session, Key key, Object value) {
-        return admission.fits(SessionContext.of(session).origin(), session, key.entity(), key.id(), (CacheEntry) value);
+        SessionContext context = SessionContext.of(session);
+        return (context.isLoading(key.id()) || admission.callerCanUseHits())
+                && admission.fits(context.origin(), session, key.entity(), key.id(), (CacheEntry) value);
     }
 
     @Override

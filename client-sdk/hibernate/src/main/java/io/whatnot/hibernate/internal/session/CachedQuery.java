@@ -153,9 +153,12 @@ public final class CachedQuery {
         });
     }
 
-    /** Whether a hit has failed before its first row, because it is of a query with the same SQL, but other types. */
-    boolean hasUnfitHit() {
-        return hit != null && !isReading;
+    /**
+     * Whether the cache has made it fail before its first row: by a hit of a query with the same SQL, but other types, or because
+     * Hibernate's key needs arguments that are Serializable.
+     */
+    boolean hasCaused(RuntimeException failure) {
+        return !isReading && (hit != null || failure instanceof ClassCastException);
     }
 
     private RowReader<?> recording(JdbcValues rows, Object reader) {

@@ -39,8 +39,9 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
     /** Whether the session had no connection before its outermost running statement. */
     boolean hasFreshConnection;
 
-    /** One that fails counts until the end of its transaction. */
-    int runningPersists;
+    /** That of a load by id which has not asked the cache yet. */
+    @Nullable
+    Object loadingId;
 
     private final SharedSessionContractImplementor session;
 
@@ -82,6 +83,13 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
         return origin;
     }
 
+    /** Whether a load by this id is asking the cache. */
+    public boolean isLoading(Object id) {
+        boolean isIt = id.equals(loadingId);
+        loadingId = null;
+        return isIt;
+    }
+
     public @Nullable CachedQuery query() {
         return query;
     }
@@ -93,7 +101,7 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
 
     /** Whether the database would give this session the same value. */
     public boolean sees(Load load) {
-        return runningPersists == 0 && load.entry().isUnwrittenSince(sinceNanos) && !changes.hasAny(load.items());
+        return load.entry().isUnwrittenSince(sinceNanos) && !changes.hasAny(load.items());
     }
 
     /** What this transaction has loaded itself. */
@@ -221,7 +229,7 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
             phase = Phase.NO_TRANSACTION;
             changes = changes.isEmpty() ? changes : new Changes();
             snapshot = null;
-            runningPersists = 0;
+
             releases.clear();
             loads.clear();
         }

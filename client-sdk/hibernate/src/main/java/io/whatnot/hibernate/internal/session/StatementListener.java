@@ -175,7 +175,7 @@ public final class StatementListener extends JdbcServicesImpl {
                 arguments[arguments.length - 1] = query.around(consumer);
                 return proceed(method, arguments);
             } catch (RuntimeException e) {
-                if (!query.hasUnfitHit()) {
+                if (!query.hasCaused(e)) {
                     throw e;
                 }
             }

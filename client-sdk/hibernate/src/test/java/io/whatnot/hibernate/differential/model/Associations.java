@@ -13,6 +13,7 @@ import jakarta.persistence.MapsId;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.OneToOne;
 import jakarta.persistence.PrimaryKeyJoinColumn;
+import jakarta.persistence.Version;
 import java.util.HashSet;
 import java.util.Set;
 import org.hibernate.annotations.Any;
@@ -97,6 +98,24 @@ public final class Associations {
 
     @Entity(name = "Logbook")
     public static class Logbook extends Row {}
+
+    @Entity(name = "Manual")
+    public static class Manual extends Row {
+        @Version
+        @Derived
+        int version = -1;
+
+        @OneToMany(mappedBy = "manual", fetch = FetchType.EAGER)
+        @NotStored
+        Set<Figure> figures = new HashSet<>();
+    }
+
+    @Entity(name = "Figure")
+    @NotStored
+    public static class Figure extends Row {
+        @ManyToOne
+        Manual manual;
+    }
 
     @Entity(name = "Supplier")
     public static class Supplier extends Row {

@@ -13,7 +13,10 @@ import jakarta.persistence.SecondaryTable;
 import jakarta.persistence.Table;
 import java.util.HashSet;
 import java.util.Set;
+import org.hibernate.annotations.BatchSize;
 import org.hibernate.annotations.ConcreteProxy;
+import org.hibernate.annotations.Fetch;
+import org.hibernate.annotations.FetchMode;
 import org.hibernate.annotations.Formula;
 import org.hibernate.annotations.Immutable;
 import org.hibernate.annotations.Subselect;
@@ -56,6 +59,21 @@ public final class Hierarchies {
     public static class Voyage extends Row {
         @ManyToOne(fetch = FetchType.LAZY)
         Vessel vessel;
+    }
+
+    @Entity(name = "Tool")
+    @BatchSize(size = 3)
+    public static class Tool extends Row {}
+
+    @Entity(name = "Drill")
+    public static class Drill extends Tool {}
+
+    @Entity(name = "Loan")
+    @NotStored
+    public static class Loan extends Row {
+        @ManyToOne
+        @Fetch(FetchMode.SELECT)
+        Tool tool;
     }
 
     @Entity(name = "Bank")
