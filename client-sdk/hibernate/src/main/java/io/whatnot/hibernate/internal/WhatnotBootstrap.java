@@ -19,6 +19,7 @@ import org.hibernate.engine.jdbc.mutation.spi.MutationExecutorService;
 import org.hibernate.engine.jdbc.spi.JdbcServices;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
+import org.hibernate.event.spi.EventType;
 import org.hibernate.integrator.spi.Integrator;
 import org.hibernate.service.Service;
 import org.hibernate.service.spi.ServiceContributor;
@@ -76,7 +77,7 @@ public final class WhatnotBootstrap implements ServiceContributor, Integrator {
             cache.serve(metadata, factory);
             EventListenerRegistry events = factory.getServiceRegistry().requireService(EventListenerRegistry.class);
             LoadListener.addTo(events);
-            ReadOnlyListener.addTo(events);
+            events.getEventListenerGroup(EventType.POST_LOAD).prependListener(new ReadOnlyListener());
             factory.addObserver(new SessionFactoryObserver() {
                 private static final long serialVersionUID = 1;
 

@@ -15,6 +15,7 @@ import io.whatnot.hibernate.differential.model.Hierarchies.Badge;
 import io.whatnot.hibernate.differential.model.Hierarchies.Driver;
 import io.whatnot.hibernate.differential.model.Identifiers.ByText;
 import io.whatnot.hibernate.differential.model.Plurals.Poem;
+import io.whatnot.hibernate.differential.model.Values.Constant;
 import io.whatnot.hibernate.differential.model.Values.Mutables;
 import io.whatnot.hibernate.differential.model.Visibility.Booking;
 import io.whatnot.hibernate.differential.model.Visibility.Fellow;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.hibernate.CacheMode;
 import org.hibernate.Session;
 import org.hibernate.query.SelectionQuery;
 import org.hibernate.stat.Statistics;
@@ -59,7 +61,7 @@ final class KnownFaultsTest {
                 Variant.DEFAULTS,
                 family -> family.name()
                         .matches(
-                                "mutable-values|shared-id|arrays|resolved-filter|tenants|restrictions|on-delete|text-ids|uncached-joined"));
+                                "scalars|mutable-values|shared-id|arrays|resolved-filter|tenants|restrictions|on-delete|text-ids|uncached-joined"));
     }
 
     @AfterAll
@@ -239,6 +241,27 @@ final class KnownFaultsTest {
         });
 
         assertNoDifference("on-delete");
+    }
+
+    @Test
+    void aLoadOfSeveralIdsKeepsTheChangesOfItsSession() {
+        persist(Forum.class, "id", 1L);
+        read(session -> session.find(Forum.class, 1L));
+        write(session -> {
+            set(session.find(Forum.class, 1L), "name", "b");
+            session.byMultipleIds(Forum.class).with(CacheMode.NORMAL).multiLoad(1L, 2L);
+        });
+
+        assertNoDifference("on-delete");
+    }
+
+    @Test
+    void anImmutableEntityIsReadOnlyAfterAHit() {
+        persist(Constant.class, "id", 1L);
+        read(session -> session.find(Constant.class, 1L));
+        read(session -> session.isReadOnly(session.find(Constant.class, 1L)));
+
+        assertNoDifference("scalars");
     }
 
     @Test

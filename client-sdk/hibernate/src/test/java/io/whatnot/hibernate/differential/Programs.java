@@ -223,7 +223,7 @@ final class Programs {
                         scope -> scope.show(scope.session().getReference(type, Ids.of(type, number)), depth));
             case 1 -> multiLoad(type, number);
             case 2 -> findWithGraph(type, number);
-            case 3 -> setting();
+            case 3 -> random.nextInt(3) == 0 ? isReadOnly(type, number) : setting();
             case 4, 5, 6, 7, 8 -> queries.select(type);
             case 9, 10, 11 ->
                 type.isAnnotationPresent(NaturalIdCache.class)
@@ -238,6 +238,13 @@ final class Programs {
                 "find(" + name(type, number) + "), depth " + depth,
                 READS,
                 scope -> scope.show(scope.find(type, number), depth));
+    }
+
+    private static Step isReadOnly(Class<?> type, int number) {
+        return new Step(
+                "isReadOnly(" + name(type, number) + ")",
+                READS,
+                scope -> Optional.ofNullable(scope.find(type, number)).map(scope.session()::isReadOnly));
     }
 
     private Step multiLoad(Class<?> type, int number) {

@@ -2,6 +2,7 @@ package io.whatnot.hibernate.internal.admission;
 
 import java.io.Serializable;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
 import java.sql.Blob;
 import java.sql.Clob;
 import java.util.Calendar;
@@ -29,6 +30,9 @@ import org.hibernate.mapping.ToOne;
 import org.hibernate.mapping.Value;
 import org.hibernate.type.CustomType;
 import org.hibernate.type.UserComponentType;
+import org.hibernate.type.descriptor.java.MutabilityPlan;
+import org.hibernate.type.descriptor.java.MutableMutabilityPlan;
+import org.hibernate.usertype.UserType;
 import org.jspecify.annotations.Nullable;
 
 /** The kinds of mapping for which a hit is known to equal a load. The differential test has each of them. */
@@ -38,7 +42,8 @@ final class MappingRules {
         /** Hibernate goes wrong as soon as it takes this for cached, before the cache could refuse it. */
         boolean breaksHibernate() {
             return switch (refusal) {
-                case LARGE_OBJECT, NOT_SERIALIZABLE, UNIQUE_KEY, BATCHED_REFERENCE, NEGATIVE_VERSION -> true;
+                case LARGE_OBJECT, NOT_SERIALIZABLE, UNIQUE_KEY, REFERENCE_IN_ID, BATCHED_REFERENCE, NEGATIVE_VERSION ->
+                    true;
                 default -> false;
             };
         }
@@ -102,6 +107,18 @@ final class MappingRules {
         boolean isBatched =
                 target.isLazy() && (target.getBatchSize() < 0 ? defaultBatchSize : target.getBatchSize()) > 1;
         boolean mayBeMissing = reference instanceof ManyToOne many && many.isIgnoreNotFound();
+        if (reference instanceof OneToOne inverse
+                && inverse.getReferencedPropertyName() != null
+                && target.getReferencedProperty(inverse.getReferencedPropertyName())
+                                .getValue()
+                        instanceof ToOne owning
+                && !owning.isReferenceToPrimaryKey()) { // a hit would look for the id in that other column
+            return when(true, Refusal.UNIQUE_KEY, owner);
+        }
+        if (reference instanceof OneToOne && target.getSuperclass() != null) {
+            // A hit would get the session's proxy of the superclass, which does not fit into the field.
+            return when(true, Refusal.UNKNOWN_MAPPING, owner);
+        }
         return Stream.concat(
                 when(
                         isBatched && (mayBeMissing || (!reference.isLazy() && target.hasSubclasses())),
@@ -169,6 +186,7 @@ final class MappingRules {
         boolean isKnown = COLLECTIONS.contains(collection.getClass())
                 && collection.getTypeName() == null
                 && !collection.isExtraLazy()
+                && !collection.getKey().hasFormula()
                 && !hasHistory(collection);
         Value index = collection instanceof IndexedCollection indexed ? indexed.getIndex() : null;
         return Stream.of(
@@ -259,14 +277,29 @@ final class MappingRules {
         if (Blob.class.isAssignableFrom(type) || Clob.class.isAssignableFrom(type)) {
             return when(true, Refusal.LARGE_OBJECT, place);
         } else if (value.getType().isMutable()) {
-            return Stream.empty();
+            MutabilityPlan<?> plan = value.resolve().getMutabilityPlan();
+            boolean isCast = !type.isInterface()
+                    && !Serializable.class.isAssignableFrom(type)
+                    && !overridesDisassemble(plan, MutableMutabilityPlan.class);
+            return Stream.concat(
+                    when(isCast, Refusal.NOT_SERIALIZABLE, place),
+                    when(plan == MutableMutabilityPlan.INSTANCE, Refusal.SHARED_VALUE, place));
         } else if (type.isArray() || MUTABLE.stream().anyMatch(mutable -> mutable.isAssignableFrom(type))) {
             return when(true, Refusal.SHARED_VALUE, place);
         }
         boolean isSerializable = type.isPrimitive()
                 || Serializable.class.isAssignableFrom(type)
-                || value.getType() instanceof CustomType;
+                || (value.getType() instanceof CustomType<?> custom
+                        && overridesDisassemble(custom.getUserType(), UserType.class));
         return when(!isSerializable, Refusal.NOT_SERIALIZABLE, place);
+    }
+
+    /** The methods that it would inherit from Hibernate need a value that is Serializable. */
+    private static boolean overridesDisassemble(Object typeOrPlan, Class<?> usual) {
+        return Stream.of(typeOrPlan.getClass().getMethods())
+                .filter(method -> method.getName().equals("disassemble"))
+                .map(Method::getDeclaringClass)
+                .anyMatch(owner -> owner != usual && !owner.getPackageName().equals(UserType.class.getPackageName()));
     }
 
     private static Stream<Finding> ofColumns(Value value, String place) {

@@ -5,8 +5,8 @@ public enum Refusal {
     // ---- by the mapping
     UNKNOWN_MAPPING("it has a kind of mapping that the cache is not known to be right for"),
     LARGE_OBJECT("Hibernate can't copy a Blob or a Clob. Map it as byte[] or String"),
-    NOT_SERIALIZABLE("Hibernate can't cache an immutable value that is not Serializable"),
-    SHARED_VALUE("Hibernate takes this mutable value for immutable, so all sessions would share one object"),
+    NOT_SERIALIZABLE("Hibernate can't cache this value, which is not Serializable"),
+    SHARED_VALUE("Hibernate does not copy this mutable value, so all sessions would share one object"),
     ARRAY("Hibernate can lose the elements of an array if it or its owner is cached. Map it as a List"),
     OWN_SQL(
             "its SQL may read more than the row: it has a subquery, the time, or a function that the cache does not know"),

@@ -32,7 +32,7 @@ final class CachedCollection extends CachedRole implements CollectionDataAccess 
         return new Key(
                 id,
                 persister.getOwnerEntityPersister(),
-                id instanceof DelayedPostInsertIdentifier
+                id == null || id instanceof DelayedPostInsertIdentifier
                         ? id
                         : DefaultCacheKeysFactory.staticCreateCollectionKey(id, persister, factory, tenant));
     }

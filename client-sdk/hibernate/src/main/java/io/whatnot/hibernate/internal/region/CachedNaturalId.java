@@ -41,7 +41,9 @@ final class CachedNaturalId extends CachedRole implements NaturalIdDataAccess {
     boolean admits(SharedSessionContractImplementor session, Key key, Object id) {
         boolean hasNull =
                 key.id() instanceof Object[] parts ? Arrays.asList(parts).contains(null) : key.id() == null;
+        // A stateless session passes the id as the application gave it, such as an Integer for a Long.
         return !hasNull
+                && key.entity().getIdentifierType().getReturnedClass().isInstance(id)
                 && admission.ofEntityFrom(SessionContext.of(session).origin(), session, key.entity(), id) == null;
     }
 

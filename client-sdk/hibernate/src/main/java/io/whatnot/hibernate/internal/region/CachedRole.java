@@ -143,10 +143,11 @@ abstract class CachedRole implements CachedDomainDataAccess {
     @Override
     public void unlockItem(SharedSessionContractImplementor session, Object key, @Nullable SoftLock lock) {}
 
-    /** An entity that still waits for its id has nothing in any cache. */
+    /** An entity that still waits for its id has nothing in any cache. In a deserialized session, that id is null. */
     @Override
     public void remove(SharedSessionContractImplementor session, Object key) {
-        if (!(((Key) key).id instanceof DelayedPostInsertIdentifier)) {
+        Object id = ((Key) key).id;
+        if (id != null && !(id instanceof DelayedPostInsertIdentifier)) {
             SessionContext.of(session).touches(role, getCacheKeyId(key));
         }
     }

@@ -153,12 +153,9 @@ public final class CachedQuery {
         });
     }
 
-    /**
-     * Whether the cache has made it fail before its first row: by a hit of a query with the same SQL, but other types, or because
-     * Hibernate's key needs arguments that are Serializable.
-     */
-    boolean hasCaused(RuntimeException failure) {
-        return !isReading && (hit != null || failure instanceof ClassCastException);
+    /** Whether a hit has failed before its first row, because it is of a query with the same SQL, but other types. */
+    boolean hasUnfitHit() {
+        return hit != null && !isReading;
     }
 
     private RowReader<?> recording(JdbcValues rows, Object reader) {

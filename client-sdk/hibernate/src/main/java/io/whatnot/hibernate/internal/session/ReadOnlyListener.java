@@ -10,42 +10,40 @@ import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.engine.spi.Status;
-import org.hibernate.event.service.spi.EventListenerRegistry;
-import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.PostLoadEvent;
 import org.hibernate.event.spi.PostLoadEventListener;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.CollectionType;
 import org.hibernate.type.CompositeType;
 import org.hibernate.type.Type;
+import org.jspecify.annotations.Nullable;
 
-/** Hibernate 7.4 makes the collections of a read-only session read-only too, but only if it loads their owner from the database. */
+/**
+ * Makes read-only after a hit what Hibernate makes so only after a load: an immutable entity, and in version 7.4 the collections of a
+ * read-only session.
+ */
 public final class ReadOnlyListener implements PostLoadEventListener {
-    private final Method setReadOnly;
-
-    private ReadOnlyListener(Method setReadOnly) {
-        this.setReadOnly = setReadOnly;
-    }
-
-    /** Does nothing with a version that has no such collections. */
-    public static void addTo(EventListenerRegistry events) {
-        Stream.of(CollectionEntry.class.getMethods())
-                .filter(method -> method.getName().equals("setReadOnly"))
-                .forEach(method -> events.getEventListenerGroup(EventType.POST_LOAD)
-                        .prependListener(new ReadOnlyListener(method)));
-    }
+    /** Null in a version without read-only collections. */
+    private static final @Nullable Method SET_READ_ONLY = Stream.of(CollectionEntry.class.getMethods())
+            .filter(method -> method.getName().equals("setReadOnly"))
+            .findAny()
+            .orElse(null);
 
     @Override
     public void onPostLoad(PostLoadEvent event) {
         EntityPersister owner = event.getPersister();
-        if (owner.hasCollections()
-                && owner.canReadFromCache()
-                && Getters.ifPresent(event, "getSession") instanceof SharedSessionContractImplementor session
-                && session.isDefaultReadOnly()) {
-            EntityEntry entry = session.getPersistenceContextInternal().getEntry(event.getEntity());
-            if (entry != null && entry.getStatus() == Status.READ_ONLY) {
-                freeze(owner.getPropertyTypes(), event.getId(), session);
-            }
+        if (!owner.canReadFromCache()
+                || (owner.isMutable() && (SET_READ_ONLY == null || !owner.hasCollections()))
+                || !(Getters.ifPresent(event, "getSession") instanceof SharedSessionContractImplementor session)
+                || (owner.isMutable() && !session.isDefaultReadOnly())) {
+            return;
+        }
+        PersistenceContext entities = session.getPersistenceContextInternal();
+        EntityEntry entry = entities.getEntry(event.getEntity());
+        if (entry != null && !owner.isMutable() && entry.getStatus() == Status.MANAGED) {
+            entities.setEntryStatus(entry, Status.READ_ONLY);
+        } else if (entry != null && entry.getStatus() == Status.READ_ONLY && session.isDefaultReadOnly()) {
+            freeze(owner.getPropertyTypes(), event.getId(), session);
         }
     }
 
@@ -66,8 +64,8 @@ public final class ReadOnlyListener implements PostLoadEventListener {
     private void freeze(CollectionKey key, PersistenceContext entities) {
         PersistentCollection<?> collection = entities.getCollection(key);
         try {
-            if (collection != null) {
-                setReadOnly.invoke(entities.getCollectionEntry(collection), true, collection);
+            if (collection != null && SET_READ_ONLY != null) {
+                SET_READ_ONLY.invoke(entities.getCollectionEntry(collection), true, collection);
             }
         } catch (ReflectiveOperationException e) {
             throw Getters.unsupported(e);

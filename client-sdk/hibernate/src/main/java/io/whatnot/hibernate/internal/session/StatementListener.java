@@ -174,8 +174,8 @@ public final class StatementListener extends JdbcServicesImpl {
                 context.query = query;
                 arguments[arguments.length - 1] = query.around(consumer);
                 return proceed(method, arguments);
-            } catch (RuntimeException e) {
-                if (!query.hasCaused(e)) {
+            } catch (RuntimeException | AssertionError e) {
+                if (!query.hasUnfitHit() && hasKey(execution)) {
                     throw e;
                 }
             }
@@ -186,6 +186,16 @@ public final class StatementListener extends JdbcServicesImpl {
                         ? (Object) false
                         : Interception.proceed(consumer, call, values));
         return proceed(method, arguments);
+    }
+
+    /** Hibernate makes its key before the statement, and fails for some arguments, such as those that are not Serializable. */
+    private static boolean hasKey(ExecutionContext execution) {
+        try {
+            execution.getQueryParameterBindings().generateQueryKeyMemento(execution.getSession());
+            return true;
+        } catch (RuntimeException | AssertionError e) {
+            return false;
+        }
     }
 
     private static @Nullable Object proceed(Method method, @Nullable Object[] arguments) throws Throwable {
