@@ -5,6 +5,7 @@ import static io.whatnot.hibernate.differential.Visit.End.NO_TRANSACTION;
 import static io.whatnot.hibernate.differential.Visit.End.ROLLBACK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.whatnot.hibernate.differential.model.Associations.Customer;
 import io.whatnot.hibernate.differential.model.Associations.Forum;
@@ -36,6 +37,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.hibernate.CacheMode;
 import org.hibernate.Session;
+import org.hibernate.loader.NonUniqueDiscoveredSqlAliasException;
 import org.hibernate.query.SelectionQuery;
 import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.AfterAll;
@@ -262,6 +264,17 @@ final class KnownFaultsTest {
         read(session -> session.isReadOnly(session.find(Constant.class, 1L)));
 
         assertNoDifference("scalars");
+    }
+
+    @Test
+    void aNativeQueryWithTwoColumnsOfOneNameIsRefused() {
+        persist(Forum.class, "id", 1L);
+        read(session -> catchThrowable(() -> session.createNativeQuery("select * from Forum a, Forum b", Forum.class)
+                        .setCacheable(true)
+                        .list())
+                instanceof NonUniqueDiscoveredSqlAliasException);
+
+        assertNoDifference("on-delete");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.whatnot.hibernate.internal.admission;
 
+import io.whatnot.hibernate.internal.admission.Getters.Getter;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -46,6 +47,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Admission {
     private static final Logger LOG = LoggerFactory.getLogger("io.whatnot.hibernate");
+    private static final Getter POINT_IN_TIME = Getter.of(LoadQueryInfluencers.class, "getTemporalIdentifier");
     private static final int CALLERS_MAX = 12;
     private static final StackWalker CALLERS =
             StackWalker.getInstance(Set.of(StackWalker.Option.RETAIN_CLASS_REFERENCE), CALLERS_MAX + 2);
@@ -201,9 +203,7 @@ public final class Admission {
         if (ConnectionRules.isPassed(session)) {
             return Refusal.PASSED_CONNECTION;
         }
-        return Getters.ifPresent(session.getLoadQueryInfluencers(), "getTemporalIdentifier") == null
-                ? null
-                : Refusal.HISTORY;
+        return POINT_IN_TIME.get(session.getLoadQueryInfluencers()) == null ? null : Refusal.HISTORY;
     }
 
     // ---- hits

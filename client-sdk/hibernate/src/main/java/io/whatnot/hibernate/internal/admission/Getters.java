@@ -1,5 +1,9 @@
 package io.whatnot.hibernate.internal.admission;
 
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +19,31 @@ public final class Getters {
             return new ConcurrentHashMap<>();
         }
     };
+
+    /** For the path of a hit. Java compiles the calls of one that is a constant like plain ones. */
+    public record Getter(MethodHandle handle) {
+        /** Its result is null if this version has no such method. */
+        public static Getter of(Class<?> type, String name) {
+            MethodType general = MethodType.genericMethodType(1);
+            try {
+                return new Getter(MethodHandles.publicLookup()
+                        .unreflect(type.getMethod(name))
+                        .asType(general));
+            } catch (NoSuchMethodException e) {
+                return new Getter(MethodHandles.empty(general));
+            } catch (IllegalAccessException e) {
+                throw unsupported(e);
+            }
+        }
+
+        public @Nullable Object get(Object target) {
+            try {
+                return handle.invokeExact(target);
+            } catch (Throwable e) {
+                throw new IllegalStateException("A getter of " + target.getClass() + " has failed", e);
+            }
+        }
+    }
 
     private Getters() {}
 
@@ -32,6 +61,17 @@ public final class Getters {
         }
         try {
             return found.isEmpty() ? null : found.get().invoke(target);
+        } catch (ReflectiveOperationException e) {
+            throw unsupported(e);
+        }
+    }
+
+    /** Reads a field that Hibernate has no getter for. */
+    public static Object field(Object target, String name) {
+        try {
+            Field field = target.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            return field.get(target);
         } catch (ReflectiveOperationException e) {
             throw unsupported(e);
         }

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.query.results.ResultSetMapping;
 import org.hibernate.sql.exec.spi.ExecutionContext;
 import org.hibernate.sql.exec.spi.JdbcOperation;
@@ -26,6 +27,7 @@ import org.hibernate.sql.exec.spi.JdbcParameterBinder;
 import org.hibernate.sql.exec.spi.JdbcParameterBindings;
 import org.hibernate.sql.results.jdbc.internal.JdbcValuesCacheHit;
 import org.hibernate.sql.results.jdbc.spi.JdbcValues;
+import org.hibernate.sql.results.jdbc.spi.JdbcValuesMetadata;
 import org.hibernate.sql.results.spi.ResultsConsumer;
 import org.hibernate.sql.results.spi.RowReader;
 import org.jspecify.annotations.Nullable;
@@ -138,11 +140,13 @@ public final class CachedQuery {
         throw new SQLException("it can't be compared");
     }
 
-    ResultsConsumer<?, ?> around(ResultsConsumer<?, ?> consumer) {
+    ResultsConsumer<?, ?> around(
+            ResultsConsumer<?, ?> consumer, JdbcOperation statement, SharedSessionContractImplementor session) {
         return Interception.of(ResultsConsumer.class, (proxy, method, values) -> {
             if (method.getName().equals("consume")) {
                 JdbcValues rows = (JdbcValues) Objects.requireNonNull(values[0]);
                 if (!(rows instanceof JdbcValuesCacheHit)) {
+                    refuseAmbiguousColumns(statement, rows, session);
                     values[values.length - 1] = recording(rows, Objects.requireNonNull(values[values.length - 1]));
                 } else if (!Objects.requireNonNull(hit).fits(rows.getValuesMapping())) {
                     throw new IllegalStateException("the stored result has other types");
@@ -151,6 +155,17 @@ public final class CachedQuery {
             }
             return Interception.proceed(consumer, method, values);
         });
+    }
+
+    /** Hibernate overlooks that two columns of a native query have one name if it records them for the cache. So it looks again. */
+    private static void refuseAmbiguousColumns(
+            JdbcOperation statement, JdbcValues rows, SharedSessionContractImplementor session) {
+        if (Getters.ifPresent(statement, "getJdbcValuesMappingProducer") instanceof ResultSetMapping mapping) {
+            mapping.resolve(
+                    (JdbcValuesMetadata) Getters.field(rows, "resultSetAccess"),
+                    session.getLoadQueryInfluencers(),
+                    session.getFactory());
+        }
     }
 
     /** Whether a hit has failed before its first row, because it is of a query with the same SQL, but other types. */

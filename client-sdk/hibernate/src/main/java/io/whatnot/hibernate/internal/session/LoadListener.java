@@ -1,6 +1,6 @@
 package io.whatnot.hibernate.internal.session;
 
-import io.whatnot.hibernate.internal.admission.Getters;
+import io.whatnot.hibernate.internal.admission.Getters.Getter;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
@@ -9,6 +9,8 @@ import org.hibernate.event.spi.LoadEventListener;
 
 /** Notes the id of an ordinary load, so that its hit need not look at the stack to learn who asks. */
 public abstract class LoadListener implements LoadEventListener {
+    private static final Getter SESSION = Getter.of(LoadEvent.class, "getSession");
+
     private final boolean isBefore;
 
     private LoadListener(boolean isBefore) {
@@ -23,7 +25,7 @@ public abstract class LoadListener implements LoadEventListener {
 
     @Override
     public void onLoad(LoadEvent event, LoadType type) {
-        if (Getters.ifPresent(event, "getSession") instanceof SharedSessionContractImplementor session) {
+        if (SESSION.get(event) instanceof SharedSessionContractImplementor session) {
             SessionContext.of(session).loadingId = isBefore ? event.getEntityId() : null;
         }
     }

@@ -2,7 +2,6 @@ package io.whatnot.hibernate.internal.session;
 
 import io.whatnot.hibernate.internal.admission.Getters;
 import java.lang.reflect.Constructor;
-import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -147,14 +146,12 @@ final class QueryResult {
 
     /** @param item Hibernate's own record */
     QueryResult finish(Object item) {
+        List<?> results = (List<?>) Getters.field(item, "results");
+        head = results.stream()
+                .limit(1)
+                .filter(JdbcValuesMetadata.class::isInstance)
+                .toList();
         try {
-            Field results = item.getClass().getDeclaredField("results");
-            results.setAccessible(true);
-            head = ((List<?>) results.get(item))
-                    .stream()
-                            .limit(1)
-                            .filter(JdbcValuesMetadata.class::isInstance)
-                            .toList();
             newItem = item.getClass().getDeclaredConstructor(long.class, List.class);
             newItem.setAccessible(true);
         } catch (ReflectiveOperationException e) {

@@ -1,6 +1,7 @@
 package io.whatnot.hibernate.internal.session;
 
 import io.whatnot.hibernate.internal.admission.Getters;
+import io.whatnot.hibernate.internal.admission.Getters.Getter;
 import java.lang.reflect.Method;
 import java.util.stream.Stream;
 import org.hibernate.collection.spi.PersistentCollection;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * read-only session.
  */
 public final class ReadOnlyListener implements PostLoadEventListener {
+    private static final Getter SESSION = Getter.of(PostLoadEvent.class, "getSession");
+
     /** Null in a version without read-only collections. */
     private static final @Nullable Method SET_READ_ONLY = Stream.of(CollectionEntry.class.getMethods())
             .filter(method -> method.getName().equals("setReadOnly"))
@@ -34,7 +37,7 @@ public final class ReadOnlyListener implements PostLoadEventListener {
         EntityPersister owner = event.getPersister();
         if (!owner.canReadFromCache()
                 || (owner.isMutable() && (SET_READ_ONLY == null || !owner.hasCollections()))
-                || !(Getters.ifPresent(event, "getSession") instanceof SharedSessionContractImplementor session)
+                || !(SESSION.get(event) instanceof SharedSessionContractImplementor session)
                 || (owner.isMutable() && !session.isDefaultReadOnly())) {
             return;
         }

@@ -172,7 +172,7 @@ public final class StatementListener extends JdbcServicesImpl {
         if (query != null) {
             try {
                 context.query = query;
-                arguments[arguments.length - 1] = query.around(consumer);
+                arguments[arguments.length - 1] = query.around(consumer, statement, execution.getSession());
                 return proceed(method, arguments);
             } catch (RuntimeException | AssertionError e) {
                 if (!query.hasUnfitHit() && hasKey(execution)) {
