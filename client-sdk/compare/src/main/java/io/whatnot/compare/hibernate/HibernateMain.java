@@ -12,7 +12,9 @@ import java.util.Locale;
 public final class HibernateMain {
     private record Plan(int warmUpRounds, Duration warmUpTurn, int rounds, Duration turn, int exportRows) {}
 
-    private static final Plan FULL = new Plan(4, Duration.ofMillis(3_500), 5, Duration.ofSeconds(1), 1_000_000);
+    /** On two cores, Java needs more than a minute to compile the path of a write. */
+    private static final Plan FULL = new Plan(12, Duration.ofMillis(3_500), 5, Duration.ofSeconds(1), 1_000_000);
+
     private static final Plan QUICK = new Plan(1, Duration.ofMillis(100), 1, Duration.ofMillis(100), 40_000);
 
     private final List<ServiceProcess> services = new ArrayList<>();
