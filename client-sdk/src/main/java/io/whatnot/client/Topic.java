@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 
 /**
  * Sends small messages to all processes that listen now. Each subscriber gets each message once, and all get them in the same order. A
- * subscriber that may have missed some is told so. Nothing is stored for later subscribers. Thread-safe.
+ * subscriber that may have missed some is told so. Later subscribers don't get earlier messages. Thread-safe.
  *
  * <pre>{@code
  * Topic<String> logouts = shop.topic("/topics/logouts", Codec.text());
@@ -13,8 +13,9 @@ import java.util.function.Consumer;
  * logouts.publish("user-17");
  * }</pre>
  *
- * <p>A message is a put of the element {@code PATH/topic-message}, which is deleted a second later. So publishers need the right WRITE
- * there, and subscribers READ and WATCH. The limit for the size of values applies.
+ * <p>A message is a put of the element {@code PATH/topic-message}, which is deleted a second later, from feature level 14 on with the
+ * parents that it has created. So publishers need the right WRITE there, and subscribers WATCH. The limit for the size of values applies.
+ * Like any change, a message stays in the namespace's history for a while, where a watch from an earlier revision finds it.
  *
  * @param <V> the type of the messages
  */

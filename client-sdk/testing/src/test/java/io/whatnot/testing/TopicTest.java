@@ -3,14 +3,17 @@ package io.whatnot.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.client.Codec;
+import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Topic;
+import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.Value;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -83,7 +86,26 @@ final class TopicTest {
 
         assertThat(take(1, got)).containsExactly("late");
         cluster.pass(Duration.ofSeconds(2));
-        assertThat(publisher.namespace("shop").get("/news/topic-message")).isEmpty();
+        assertThat(publisher.namespace("shop").get("/news")).isEmpty();
+    }
+
+    @Test
+    void topicsThatComeAndGoLeaveTheNamespaceAsItWas() throws InterruptedException {
+        Namespace shop = publisher.namespace("shop");
+        shop.register("/users/0");
+        List<ElementView> before = shop.subtree("/");
+        for (int batch = 0; batch < Integer.getInteger("topics", 4_000) / 1_000; batch++) {
+            int first = batch * 500;
+            IntStream.range(0, 1_000)
+                    .mapToObj(number -> shop.topic("/users/" + (first + number / 2) + "/orders/" + number % 2)
+                            .publishAsync(Value.NONE))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            cluster.pass(Duration.ofMillis(400));
+        }
+        cluster.pass(Duration.ofSeconds(2));
+
+        assertThat(shop.subtree("/")).isEqualTo(before);
     }
 
     @Test

@@ -62,8 +62,11 @@ public final class FeatureLevel {
     /** Permissions for the beginning of a name: {@link Permission#startsWith}. */
     public static final int THIRTEENTH = 13;
 
+    /** The parents that a {@linkplain TopicPaths message} creates are temporary, and need no locks. */
+    public static final int FOURTEENTH = 14;
+
     /** The newest level that this version supports. */
-    public static final int NEWEST = THIRTEENTH;
+    public static final int NEWEST = FOURTEENTH;
 
     /** The names of the settings that {@link #RATE_LIMITS} adds. */
     public static final Set<String> RATE_SETTINGS = Set.of(

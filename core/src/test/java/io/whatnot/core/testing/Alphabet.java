@@ -23,7 +23,7 @@ import java.util.TreeMap;
  */
 public final class Alphabet {
     /** U+FFFD sorts below the emoji by code point, above it by UTF-16; "a-" sorts before "a/" as a text only. */
-    private static final List<String> SECTIONS = List.of("a", "b", "c", "a-", "é", "\uFFFD", "😀", "B");
+    private static final List<String> SECTIONS = List.of("a", "topic-message", "c", "a-", "é", "\uFFFD", "😀", "B");
 
     private static final List<String> NAMESPACES = List.of("n", "n2", "0");
 

@@ -123,6 +123,23 @@ final class ReferenceElements {
             return refused;
         }
         model.namespaces.createIfMissing(register.namespace());
+        ReferenceElement before = find(register.namespace(), register.path());
+        if (before != null && isTemporary(before)) {
+            ReferenceElement after = new ReferenceElement(
+                    before.namespace(),
+                    before.path(),
+                    Value.NONE,
+                    2,
+                    before.createRevision(),
+                    model.revision(),
+                    actor,
+                    0,
+                    0,
+                    0);
+            all.remove(before);
+            all.add(after);
+            model.event(after, Change.EDITED, Cause.REQUEST, actor, Value.NONE, Value.NONE);
+        }
         missing.forEach(path -> add(register.namespace(), path, Value.NONE, actor));
         return new Result.Done(new Revision(model.revision));
     }
@@ -177,7 +194,8 @@ final class ReferenceElements {
         model.namespaces.createIfMissing(namespace);
         missing.stream()
                 .filter(parent -> !parent.equals(path))
-                .forEach(parent -> add(namespace, parent, Value.NONE, actor));
+                .forEach(parent ->
+                        add(namespace, parent, Value.NONE, makesTemporaryParents(put) ? Actor.CLUSTER : actor));
         ReferenceElement before = find(namespace, path);
         ReferenceElement after = new ReferenceElement(
                 namespace,
@@ -231,6 +249,28 @@ final class ReferenceElements {
     /** An element's ttl has run out, or its session has ended. */
     void end(ReferenceElement element, Cause cause) {
         delete(element.namespace(), element.path(), cause, element.actor());
+        if (isMessage(element.path(), element.ttlMillis())) {
+            ReferenceElement parent = closest(element.namespace(), element.path());
+            while (isTemporary(parent)
+                    && below(parent.namespace(), parent.path()).isEmpty()) {
+                delete(parent.namespace(), parent.path(), cause, Actor.CLUSTER);
+                parent = closest(parent.namespace(), parent.path());
+            }
+        }
+    }
+
+    private static boolean isMessage(AbsolutePath path, long ttlMillis) {
+        return ttlMillis != 0 && path.toString().endsWith("/topic-message");
+    }
+
+    private static boolean isTemporary(ReferenceElement element) {
+        return !element.path().isRoot() && element.actor().equals(Actor.CLUSTER);
+    }
+
+    private boolean makesTemporaryParents(ElementCommand command) {
+        return model.level() >= 14
+                && command instanceof ElementCommand.Put put
+                && isMessage(put.path(), put.ttlMillis());
     }
 
     private void add(String namespace, AbsolutePath path, Value value, Actor actor) {
@@ -265,7 +305,7 @@ final class ReferenceElements {
 
     private @Nullable Refused refuseWrite(
             Request request, ElementCommand command, AbsolutePath path, List<AbsolutePath> missing) {
-        List<AbsolutePath> paths = new ArrayList<>(missing);
+        List<AbsolutePath> paths = new ArrayList<>(makesTemporaryParents(command) ? List.of() : missing);
         paths.remove(path);
         paths.add(0, path);
         List<Target> targets = paths.stream()

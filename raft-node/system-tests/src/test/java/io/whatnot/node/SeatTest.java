@@ -650,12 +650,15 @@ final class SeatTest {
     }
 
     @Test
-    void neitherLocksNorCachesCountAsData() throws Exception {
+    void neitherLocksNorCachesNorMessagesCountAsData() throws Exception {
         Place one = new Place();
         one.lead(FIRST);
         Namespace app = one.connect().namespace("app");
         app.lease("/job").acquire();
         CoherentCache.in(app, "/caches/prices").build().invalidate(1);
+        app.topic("/news/sport").publish(Value.of("goal"));
+        assertThat(one.seat.hasData()).isFalse();
+        await().until(() -> app.get("/news/sport/topic-message").isEmpty());
         assertThat(one.seat.hasData()).isFalse();
 
         app.put("/flag", Value.NONE);

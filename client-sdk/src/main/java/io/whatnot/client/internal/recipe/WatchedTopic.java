@@ -9,8 +9,8 @@ import io.whatnot.client.WhatnotException;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Change;
-import io.whatnot.core.model.RelativePath;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.TopicPaths;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.model.WatchEvent;
 import java.time.Duration;
@@ -31,7 +31,7 @@ public final class WatchedTopic<V> implements Topic<V> {
 
     public WatchedTopic(Namespace namespace, AbsolutePath path, Function<V, Value> encode, Function<Value, V> decode) {
         this.namespace = namespace;
-        this.element = path.resolve(RelativePath.parse("topic-message")).toString();
+        this.element = TopicPaths.messageOf(path).toString();
         this.encode = encode;
         this.decode = decode;
     }

@@ -6,6 +6,7 @@ import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.Change;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Mode;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
@@ -13,6 +14,7 @@ import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
+import io.whatnot.core.model.TopicPaths;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.Step;
@@ -86,9 +88,21 @@ final class ElementCommands {
         if (refused != null) {
             return refused;
         }
+        if (missing.isEmpty() && !path.isRoot() && closest.element().isTemporaryParent()) {
+            makePermanent(step, request, namespace, closest);
+        }
         Namespaces.createIfMissing(step, namespace);
         addAll(step, request, namespace, missing);
         return new Result.Done(new Revision(state.revision));
+    }
+
+    private static void makePermanent(Step step, Request request, String namespace, Elements.Placed parent) {
+        Element before = parent.element();
+        Actor actor = step.state.sessions.require(request.session()).actor();
+        Element element =
+                new Element(Value.NONE, before.version() + 1, before.createRevision(), step.revision(), actor, 0, 0, 0);
+        step.state.elements.put(namespace, parent.path(), element);
+        step.element(namespace, parent.path(), Change.EDITED, Cause.REQUEST, actor, element, before);
     }
 
     private static Result registerUnique(Step step, Request request, ElementCommand.RegisterUnique unique) {
@@ -155,7 +169,7 @@ final class ElementCommands {
         Actor actor = state.sessions.require(request.session()).actor();
         for (AbsolutePath parent : missing) {
             if (parent.depth() < path.depth()) {
-                add(step, actor, namespace, parent, Value.NONE);
+                add(step, hasTemporaryParents(state, put) ? Actor.CLUSTER : actor, namespace, parent, Value.NONE);
             }
         }
         if (path.isRoot()) { // the root of a new namespace was created just above
@@ -170,6 +184,12 @@ final class ElementCommands {
         step.element(
                 namespace, path, before == null ? Change.ADDED : Change.EDITED, Cause.REQUEST, actor, element, before);
         return new Result.Written(new Revision(revision), element.version());
+    }
+
+    private static boolean hasTemporaryParents(State state, ElementCommand command) {
+        return state.level() >= FeatureLevel.FOURTEENTH
+                && command instanceof ElementCommand.Put put
+                && TopicPaths.isMessage(put.path(), put.ttlMillis());
     }
 
     /** The element as it is after the put. */
@@ -226,8 +246,9 @@ final class ElementCommands {
             List<AbsolutePath> missing) {
         State state = step.state;
         String namespace = command.namespace();
+        List<AbsolutePath> guarded = hasTemporaryParents(state, command) ? List.of() : missing;
         Refused refused = LockGuard.refuseMutation(
-                step, request, namespace, command.lease(), LockGuard.elementTargets(path, missing));
+                step, request, namespace, command.lease(), LockGuard.elementTargets(path, guarded));
         if (refused == null && !missing.isEmpty()) {
             refused = Elements.refuseBelowPassing(closest, path);
         }

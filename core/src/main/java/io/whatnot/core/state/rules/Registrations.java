@@ -6,6 +6,7 @@ import io.whatnot.core.model.Cause;
 import io.whatnot.core.model.Change;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.model.TopicPaths;
 import io.whatnot.core.state.Deadline;
 import io.whatnot.core.state.Settings;
 import io.whatnot.core.state.State;
@@ -27,6 +28,21 @@ public final class Registrations {
             throw new IllegalStateException(path + " in " + namespace + " must be deleted but is not registered");
         }
         deleteAll(step, namespace, path, cause, element.actor());
+        if (TopicPaths.isMessage(path, element.ttlMillis())) {
+            deleteTemporaryParents(step, namespace, path, cause);
+        }
+    }
+
+    private static void deleteTemporaryParents(Step step, String namespace, AbsolutePath message, Cause cause) {
+        Elements elements = step.state.elements;
+        for (int depth = message.depth() - 1; depth > 0; depth--) {
+            AbsolutePath path = message.ancestor(depth);
+            Element parent = elements.get(namespace, path);
+            if (parent == null || !parent.isTemporaryParent() || elements.countBelow(namespace, path) > 0) {
+                return;
+            }
+            deleteAll(step, namespace, path, cause, Actor.CLUSTER);
+        }
     }
 
     /** Deletes an element and its subtree, deepest first; returns the number of deleted elements. */

@@ -32,6 +32,11 @@ public record Element(
         return ttlMillis != 0 || ephemeralSession != 0;
     }
 
+    /** Whether a message has created it, so that it ends with the last message below it. Don't ask a root. */
+    public boolean isTemporaryParent() {
+        return actor.equals(Actor.CLUSTER);
+    }
+
     /** The element as clients see it. */
     public ElementView view(AbsolutePath path) {
         return view(path, true);

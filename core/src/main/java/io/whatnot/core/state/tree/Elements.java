@@ -8,6 +8,7 @@ import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result.Detail;
 import io.whatnot.core.model.Result.Refused;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.TopicPaths;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.state.map.Edit;
 import io.whatnot.core.state.map.OrderedMap;
@@ -155,13 +156,15 @@ public final class Elements {
 
     // ---- queries
 
-    /** Whether an element outlasts its session, and is neither a mere parent nor part of a coherent cache. May look at all. */
+    /** Whether an element outlasts its session, and is no mere parent, no message and no part of a coherent cache. May look at all. */
     public boolean hasData() {
         for (String namespace : namespaces()) {
             for (Iterator<Placed> all = below(namespace, AbsolutePath.ROOT, true, AbsolutePath.ROOT); all.hasNext(); ) {
                 Placed each = all.next();
                 boolean isMereParent = each.element.value().equals(Value.NONE) && countBelow(namespace, each.path) > 0;
                 if (!isMereParent
+                        && !each.element.isTemporaryParent()
+                        && !TopicPaths.isMessage(each.path, each.element.ttlMillis())
                         && each.element.ephemeralSession() == 0
                         && CachePaths.around(namespace, each.path) == null) {
                     return true;
