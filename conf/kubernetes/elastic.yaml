@@ -84,7 +84,7 @@ spec:
             httpGet: {path: /actuator/health/liveness, port: http}
             periodSeconds: 2
             timeoutSeconds: 5
-            failureThreshold: 300
+            failureThreshold: 450 # 15 minutes: after a crash, a start waits for the fence, and a kill begins that wait again
           # A restart loses this pod's copy of the data, so this probe is patient.
           livenessProbe:
             httpGet: {path: /actuator/health/liveness, port: http}

@@ -51,7 +51,7 @@ spec:
             httpGet: {path: /actuator/health/liveness, port: http}
             periodSeconds: 2
             timeoutSeconds: 5
-            failureThreshold: 300
+            failureThreshold: 450 # 15 minutes: after a crash, a start waits for the fence, and a kill begins that wait again
           livenessProbe:
             httpGet: {path: /actuator/health/liveness, port: http}
             timeoutSeconds: 5

@@ -33,6 +33,7 @@ final class ChangingMembersTest {
     private void followOwnInstance() {
         Simulated.followOwnInstance(
                 client,
+                () -> 0,
                 () -> waitsFor,
                 () -> V1.StatusReply.newBuilder()
                         .setLeader(cluster.leader(OWN))

@@ -1,5 +1,6 @@
 package io.whatnot.client;
 
+import io.whatnot.core.engine.observe.RecoveryProgress;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.protocol.ResultCodec;
@@ -412,6 +413,7 @@ public final class FakeNode {
         void reply(V1.ControlReply.Builder frame) {
             if (!silent && !swallowed) {
                 reply(frame.setRevision(Math.max(0, cluster.state().revision() - behindBy))
+                        .setRecoveryLeftMillis(RecoveryProgress.leftMillis(cluster.state(), cluster.timeMillis()))
                         .setClusterId(clusterId)
                         .build());
             }

@@ -67,6 +67,11 @@ final class EmbeddedInstance implements ElasticNode {
     }
 
     @Override
+    public long waitMillis() {
+        return instance.waitMillis();
+    }
+
+    @Override
     public Condition condition() {
         return instance.condition();
     }

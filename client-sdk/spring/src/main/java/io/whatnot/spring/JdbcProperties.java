@@ -9,6 +9,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -18,20 +19,28 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param table With jdbc: the name of the table. Default: whatnot_peers.
  * @param host With jdbc: the address of this machine, such as 127.0.0.1 on a laptop. Default: that of its default route.
  * @param fenceAfter With jdbc or kubernetes: the time of the fence. Default: 20s with jdbc, and no fence with kubernetes.
+ * @param alwaysAwaitFence With jdbc: whether each start that finds no living cluster waits for the fence and a recovery.
  */
 @ConfigurationProperties("whatnot.peers")
 public record JdbcProperties(
         @DefaultValue("false") boolean jdbc,
         @Nullable String table,
         @Nullable String host,
-        @Nullable Duration fenceAfter) {
+        @Nullable Duration fenceAfter,
+        @DefaultValue("false") boolean alwaysAwaitFence) {
     /** A bean that exists when the database has its schema. */
     record Migrated() {}
 
     /** Drops blanks and quotes around the values. */
+    @ConstructorBinding
     public JdbcProperties {
         table = ElasticProperties.clean(table);
         host = ElasticProperties.clean(host);
+    }
+
+    /** The same without the option to always await the fence. */
+    public JdbcProperties(boolean jdbc, @Nullable String table, @Nullable String host, @Nullable Duration fenceAfter) {
+        this(jdbc, table, host, fenceAfter, false);
     }
 
     /**
@@ -51,6 +60,8 @@ public record JdbcProperties(
         }
         ElasticProperties.PeersProperties.requireWith("table", table, "jdbc", null);
         ElasticProperties.PeersProperties.requireWith("host", host, "jdbc", null);
+        ElasticProperties.PeersProperties.requireWith(
+                "always-await-fence", alwaysAwaitFence ? true : null, "jdbc", null);
         ElasticProperties.PeersProperties.requireWith("url", own, "jdbc", null);
         if (fenceAfter != null && others.orElse(null) instanceof Peers.Kubernetes pods) {
             return Optional.of(checked("peers.fence-after", () -> pods.fenceAfter(fenceAfter)));
@@ -73,6 +84,8 @@ public record JdbcProperties(
         Peers.Jdbc all = Peers.jdbc(database);
         Peers.Jdbc inTable = table == null ? all : checked("peers.table", () -> all.table(table));
         Peers.Jdbc atHost = host == null ? inTable : checked("peers.host", () -> inTable.host(host));
-        return fenceAfter == null ? atHost : checked("peers.fence-after", () -> atHost.fenceAfter(fenceAfter));
+        Peers.Jdbc fenced =
+                fenceAfter == null ? atHost : checked("peers.fence-after", () -> atHost.fenceAfter(fenceAfter));
+        return alwaysAwaitFence ? fenced.alwaysAwaitFence() : fenced;
     }
 }

@@ -51,6 +51,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -318,8 +319,9 @@ public final class ClientManager implements NamespaceManager {
     }
 
     /** Tells the client that its only configured endpoint is the elastic node in this process. */
-    void followOwnInstance(long foundingMillis, Supplier<String> waitsFor, Supplier<V1.StatusReply> status) {
-        context.start().await(foundingMillis, waitsFor);
+    void followOwnInstance(
+            long foundingMillis, LongSupplier waitMillis, Supplier<String> waitsFor, Supplier<V1.StatusReply> status) {
+        context.start().await(foundingMillis, waitMillis, waitsFor);
         lock.run(() -> view.followOwnInstance(status));
     }
 

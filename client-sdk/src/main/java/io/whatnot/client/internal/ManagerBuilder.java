@@ -323,7 +323,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
         channels.useInsideNode();
         ClientManager manager = connect(channels, options, onNamespace, release);
         if (node.isElastic()) {
-            manager.followOwnInstance(node.foundingMillis(), node::waitsFor, node::status);
+            manager.followOwnInstance(node.foundingMillis(), node::waitMillis, node::waitsFor, node::status);
         }
         return manager;
     }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.LoggerFactory;
@@ -143,8 +144,11 @@ public final class Simulated {
 
     /** Treats the client's only endpoint as the elastic node in its process. */
     public static void followOwnInstance(
-            NamespaceManager client, Supplier<String> waitsFor, Supplier<V1.StatusReply> status) {
-        manager(client).followOwnInstance(0, waitsFor, status);
+            NamespaceManager client,
+            LongSupplier waitMillis,
+            Supplier<String> waitsFor,
+            Supplier<V1.StatusReply> status) {
+        manager(client).followOwnInstance(0, waitMillis, waitsFor, status);
     }
 
     /** The endpoints that the client knows. */

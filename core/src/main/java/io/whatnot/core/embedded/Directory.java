@@ -42,6 +42,11 @@ public interface Directory extends Platform {
         return List.copyOf(enter(0, false).entries().keySet());
     }
 
+    /** Whether each start that finds no living cluster waits for the fence and a recovery, whatever the record says. Does not block. */
+    default boolean alwaysAwaitsFence() {
+        return false;
+    }
+
     /** Whether the instance at that endpoint has written this nonce here. The answer is never stale. */
     boolean hasNonce(String endpoint, long nonce) throws IOException;
 

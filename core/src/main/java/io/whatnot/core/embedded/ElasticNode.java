@@ -18,6 +18,9 @@ public interface ElasticNode extends EmbeddedNode {
     /** Why this instance has no cluster now, and what an operator can do; empty if it has one. Does not block. */
     String waitsFor();
 
+    /** When the reason of {@link #waitsFor} ends by itself; 0 if that is unknown. Does not block. */
+    long waitMillis();
+
     /** How this instance is, as of a moment ago. Does not block. */
     Condition condition();
 

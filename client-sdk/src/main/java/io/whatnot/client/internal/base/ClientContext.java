@@ -42,7 +42,7 @@ public record ClientContext(
                 random,
                 new Problems(),
                 new RunningBodies(lock),
-                new ClusterStart(scheduler));
+                new ClusterStart(scheduler, options.requestMillis()));
     }
 
     public Logger logger(Class<?> of) {
@@ -58,9 +58,9 @@ public record ClientContext(
         return nanoTime() + TimeUnit.MILLISECONDS.toNanos(requestMillis());
     }
 
-    /** How long a request that is made now may go without an answer. */
+    /** How long a request may go without an answer, once the {@link ClusterStart} is over. */
     public long requestMillis() {
-        return options.requestMillis() + start.leftMillis();
+        return options.requestMillis();
     }
 
     /** Returns a stopped timer whose task runs under the lock. */

@@ -33,7 +33,8 @@ final class Broadcast {
     private final Invalidation invalidation;
     private final CacheClient client;
     private final ClientContext context;
-    private final long endNanos;
+    private final long begunNanos;
+    private final long waitNanos;
     private final CompletableFuture<Boolean> done = new CompletableFuture<>();
     private int attempts;
     private boolean isOver;
@@ -42,7 +43,8 @@ final class Broadcast {
         this.invalidation = invalidation;
         this.client = invalidation.client();
         this.context = client.context;
-        this.endNanos = context.nanoTime() + wait.toNanos();
+        this.begunNanos = context.nanoTime();
+        this.waitNanos = wait.toNanos();
     }
 
     /** Completes with true when no process serves the keys. With false, the writer needs a {@link StripeLock}. Takes the lock. */
@@ -86,12 +88,17 @@ final class Broadcast {
                 command, deadlines(), CallHandler.of(answer -> wasPut(puts, answer.result()), this::failed));
     }
 
+    private long endNanos() {
+        return context.start().postpone(begunNanos) + waitNanos;
+    }
+
     private Deadlines deadlines() {
         return new Deadlines(
-                endNanos + TimeUnit.MILLISECONDS.toNanos(context.requestMillis()),
+                endNanos() + TimeUnit.MILLISECONDS.toNanos(context.requestMillis()),
                 context.requestDeadline(),
-                endNanos,
-                endNanos);
+                endNanos(),
+                endNanos(),
+                Deadlines.NEVER);
     }
 
     private void wasPut(Map<CacheState, ElementCommand.Put> puts, Result result) {
@@ -120,7 +127,7 @@ final class Broadcast {
                 .keySet()
                 .forEach(cache -> await.addCaches(cache.paths.path().toString()));
         long waitMillis =
-                Math.max(1, Math.min(WAIT_MILLIS_MAX, TimeUnit.NANOSECONDS.toMillis(endNanos - context.nanoTime())));
+                Math.max(1, Math.min(WAIT_MILLIS_MAX, TimeUnit.NANOSECONDS.toMillis(endNanos() - context.nanoTime())));
         client.sessions
                 .sender()
                 .submit(new CacheCall(
@@ -143,7 +150,7 @@ final class Broadcast {
             succeed(false);
         } else if (readers.lagging().isEmpty()) {
             succeed(true);
-        } else if (endNanos - context.nanoTime() > 0) {
+        } else if (endNanos() - context.nanoTime() > 0) {
             awaitReaders(revision, readers.timeMillis());
         } else {
             failed(new LockTimeoutException(

@@ -111,6 +111,11 @@ public final class Coherence {
         return new Update(cache, keys, owner, wait);
     }
 
+    /** Whether the client's own instance has yet to get its cluster. That can take longer than a mark lasts. */
+    public boolean awaitsStart() {
+        return cache.client.context.start().isAwaited();
+    }
+
     /** Lets the cache store nothing while it would not hear of marks. Call it before {@link #subscribe}. */
     public void requireMarks() {
         cache.client.context.lock().run(() -> cache.needsMarks = true);

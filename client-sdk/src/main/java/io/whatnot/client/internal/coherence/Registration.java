@@ -202,7 +202,9 @@ final class Registration {
                             if (isReadyForChange()) {
                                 registering = null;
                                 context.lock().later(() -> done.complete(null));
-                            } else if (deadlines.nanos() - context.nanoTime() > 0 && !client.hasLeft()) {
+                            } else if ((deadlines.nanos() - context.nanoTime() > 0
+                                            || context.start().graceMillis() > 0)
+                                    && !client.hasLeft()) {
                                 register(done, deadlines); // its session has ended, or is about to
                             } else {
                                 notRegistered(

@@ -231,6 +231,9 @@ public final class RequestSender {
             long epoch = Revision.epochOf(frame.getRevision());
             recoveryLeftMillis = frame.getRecoveryLeftMillis();
             recoveryReportedNanos = recoveryLeftMillis == 0 ? 0 : context.nanoTime();
+            if (context.start().isAwaited() && recoveryLeftMillis > 0) {
+                context.start().recovers(recoveryLeftMillis);
+            }
             listener.epochSeen(epoch);
             for (V1.Answer answer : frame.getAnswersList()) {
                 PendingCall call = from.remove(answer.getId());
@@ -334,10 +337,12 @@ public final class RequestSender {
     private void sweep() {
         long now = context.nanoTime();
         boolean isServed = connections.isServed();
+        boolean isStarting = context.start().graceMillis() > 0;
         for (PendingCall call : calls()) {
             // A rate limit ends a call only between its attempts, when the outcome is known.
             boolean isRetrying = call.state == State.UNDER_WAY && call.wasRefusedWith(ErrorCode.RATE_LIMITED);
-            if (!call.givenUp && call.deadlines.havePassed(now, isServed, isRetrying ? null : call.lastRefusal)) {
+            if (!call.givenUp
+                    && call.deadlines.havePassed(now, isServed, isStarting, isRetrying ? null : call.lastRefusal)) {
                 giveUp(call, timeOut(call));
             }
         }

@@ -161,7 +161,12 @@ public final class OwnNode implements AutoCloseable {
         return node instanceof ElasticNode elastic ? elastic.waitsFor() : "";
     }
 
-    /** The time that a founding by timing and its recovery take; 0 if there is no such founding. */
+    /** See {@link ElasticNode#waitMillis}. */
+    public long waitMillis() {
+        return node instanceof ElasticNode elastic ? elastic.waitMillis() : 0;
+    }
+
+    /** What a founding by timing takes, which is known before the node has asked its platform; 0 if there is no such founding. */
     public long foundingMillis() {
         return foundingMillis;
     }

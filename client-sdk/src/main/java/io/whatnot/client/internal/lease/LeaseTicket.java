@@ -107,8 +107,8 @@ final class LeaseTicket implements CommandCall.Tracker {
 
     private Deadlines deadlines(long unservedNanos) {
         // A request that does not wait for other clients still waits for the cluster.
-        return new Deadlines(
-                lastNanos(), unservedNanos, limitedNanos, acquire.waitMillis() == 0 ? Deadlines.NEVER : overdueNanos());
+        long endOfWait = acquire.waitMillis() == 0 ? Deadlines.NEVER : overdueNanos();
+        return new Deadlines(lastNanos(), unservedNanos, limitedNanos, endOfWait, endOfWait);
     }
 
     /** When the client gives up in any case. */
@@ -150,7 +150,10 @@ final class LeaseTicket implements CommandCall.Tracker {
     void askAgain() {
         if (state == State.QUEUED && call().isDone()) { // a pending call is resent anyway
             keeper.sessions()
-                    .repeat(call(), new Deadlines(Deadlines.NEVER, Deadlines.NEVER, Deadlines.NEVER, overdueNanos()));
+                    .repeat(
+                            call(),
+                            new Deadlines(
+                                    Deadlines.NEVER, Deadlines.NEVER, Deadlines.NEVER, overdueNanos(), overdueNanos()));
         }
     }
 

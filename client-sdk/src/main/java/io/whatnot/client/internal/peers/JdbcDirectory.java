@@ -73,6 +73,11 @@ public final class JdbcDirectory implements Directory, AutoCloseable {
     }
 
     @Override
+    public boolean alwaysAwaitsFence() {
+        return peers.alwaysAwaitsFence();
+    }
+
+    @Override
     public @Nullable CurrentSecret secret() {
         return secret;
     }

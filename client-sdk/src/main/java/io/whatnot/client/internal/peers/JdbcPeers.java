@@ -25,18 +25,21 @@ public final class JdbcPeers implements Peers.Jdbc {
     private final String table;
     private final @Nullable String host;
     private final Duration fence;
+    private final boolean alwaysAwaitsFence;
 
-    private JdbcPeers(DataSource database, String table, @Nullable String host, Duration fence) {
+    private JdbcPeers(
+            DataSource database, String table, @Nullable String host, Duration fence, boolean alwaysAwaitsFence) {
         this.database = database;
         this.table = table;
         this.host = host;
         this.fence = fence;
+        this.alwaysAwaitsFence = alwaysAwaitsFence;
     }
 
     /** See {@link Peers#jdbc}. */
     public static Peers.Jdbc of(DataSource database) {
         return new JdbcPeers(
-                Objects.requireNonNull(database, "database must not be null"), "whatnot_peers", null, FENCE);
+                Objects.requireNonNull(database, "database must not be null"), "whatnot_peers", null, FENCE, false);
     }
 
     @Override
@@ -46,7 +49,7 @@ public final class JdbcPeers implements Peers.Jdbc {
             throw new IllegalArgumentException("the table is named \"" + name + "\". Use at most 63 letters, digits and"
                     + " underscores, with a letter first; a schema and a dot may come before them");
         }
-        return new JdbcPeers(database, stripped, host, fence);
+        return new JdbcPeers(database, stripped, host, fence, alwaysAwaitsFence);
     }
 
     @Override
@@ -57,12 +60,22 @@ public final class JdbcPeers implements Peers.Jdbc {
             throw new IllegalArgumentException("the host is \"" + name + "\". Write a name or an IP address without a"
                     + " port, such as 127.0.0.1. To choose the port too, set WHATNOT_ADDRESS to host:port");
         }
-        return new JdbcPeers(database, table, Endpoints.host(Endpoints.checked(bracketed + ":1")), fence);
+        return new JdbcPeers(
+                database, table, Endpoints.host(Endpoints.checked(bracketed + ":1")), fence, alwaysAwaitsFence);
     }
 
     @Override
     public Peers.Jdbc fenceAfter(Duration time) {
-        return new JdbcPeers(database, table, host, FenceTime.checked(time));
+        return new JdbcPeers(database, table, host, FenceTime.checked(time), alwaysAwaitsFence);
+    }
+
+    @Override
+    public Peers.Jdbc alwaysAwaitFence() {
+        return new JdbcPeers(database, table, host, fence, true);
+    }
+
+    boolean alwaysAwaitsFence() {
+        return alwaysAwaitsFence;
     }
 
     @Override

@@ -535,7 +535,7 @@ public final class SessionKeeper {
             context.lock().later(done);
         } else {
             end(session, State.CLOSING, LossReason.SESSION_ENDED, ErrorCode.UNAVAILABLE, Errors.CLOSED);
-            sendClose(session, Deadlines.at(deadlineNanos), done);
+            sendClose(session, Deadlines.strictlyAt(deadlineNanos), done);
         }
     }
 

@@ -16,9 +16,13 @@ import io.whatnot.core.model.WatchEvent;
 import io.whatnot.core.time.Scheduler.Timer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** The user's end of a watch: its listener, start and position. It posts all that it gets to the listener's mailbox. */
 final class ListenerSubscription implements WatchSubscription, WatchSink {
+    /** How often it asks for the end of the own instance's start, which can move. */
+    private static final long START_CHECK_MILLIS = 1_000;
+
     final Mailbox mailbox;
     private final ClientContext context;
     private final WatchListener listener;
@@ -40,13 +44,21 @@ final class ListenerSubscription implements WatchSubscription, WatchSink {
                 context.lock(),
                 watches.listeners,
                 new Revision(first.floor()));
-        long millis = context.requestMillis();
-        List<String> endpoints = watches.view.endpoints();
-        Timer timer = context.scheduler()
-                .schedule(
-                        millis,
-                        () -> started.completeExceptionally(unavailable("no node has started " + description
-                                + " within " + ReadableDuration.ofMillis(millis) + "; " + whyNot(endpoints))));
+        failUnlessStarted(description, watches.view.endpoints(), context.nanoTime(), context.requestMillis());
+    }
+
+    private void failUnlessStarted(String description, List<String> endpoints, long begunNanos, long millis) {
+        Timer timer = context.scheduler().schedule(millis, () -> {
+            long graceMillis = context.start().graceMillis();
+            if (graceMillis > 0) {
+                failUnlessStarted(description, endpoints, begunNanos, Math.min(graceMillis, START_CHECK_MILLIS));
+            } else {
+                long waitedMillis =
+                        Math.max(millis, TimeUnit.NANOSECONDS.toSeconds(context.nanoTime() - begunNanos) * 1_000);
+                started.completeExceptionally(unavailable("no node has started " + description + " within "
+                        + ReadableDuration.ofMillis(waitedMillis) + "; " + whyNot(endpoints)));
+            }
+        });
         started.whenComplete((at, failure) -> timer.cancel());
     }
 

@@ -85,6 +85,11 @@ public final class Instance implements AutoCloseable {
         return participant.vitals().condition();
     }
 
+    /** See {@link ElasticNode#waitMillis}. */
+    public long waitMillis() {
+        return participant.waitMillis();
+    }
+
     /** See {@link ElasticNode#sessionIs}. */
     public void sessionIs(Secret session) {
         participant.sessionIs(session);

@@ -145,6 +145,11 @@ final class Participant {
         });
     }
 
+    /** For any thread. */
+    long waitMillis() {
+        return waiting.leftMillis();
+    }
+
     Vitals vitals() {
         return vitals;
     }

@@ -22,8 +22,8 @@
  * hangs.
  *
  * <p>An instance without a leader asks the members, and then those that the platform names ({@code Search}). If nobody
- * has a leader, {@code Takeover} checks the {@code Grounds} for a new <i>generation</i>, and a {@code Succession}
- * begins it:
+ * has a leader, {@code Takeover} gathers its {@code Knowledge}, and {@code TakeoverRules} decide whether a new <i>generation</i> may
+ * begin. A {@code Succession} begins it:
  *
  * <ol>
  *   <li>It <i>seals</i> the instances: each stops its replica for ever, and keeps its log.
@@ -37,7 +37,7 @@
  *
  * <p>With a fence, each successful write of the record moves the instance's {@code Fence}, and followers learn of it in
  * their check-ins. The {@code Proposer} and each read index ask it after a request has arrived, and the cluster's clock
- * stands still while it is closed. The record names each voter's time, and {@code FenceWatch} waits for the longest.
+ * stands still while it is closed. The record names each voter's time, and a takeover waits for the longest.
  * {@code Peers.jdbc} is a {@code Directory}: instances enter themselves when they search, and the leader's
  * {@code Sweeper} removes the silent ones. So no instance has to renew its row. A searching instance writes a nonce
  * ({@code DirectoryView}), and ignores each cluster that does not find it ({@code NonceChecks}).

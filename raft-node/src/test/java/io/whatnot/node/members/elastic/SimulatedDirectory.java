@@ -45,6 +45,11 @@ record SimulatedDirectory(SimulatedInstance instance, SimulatedTable table) impl
     }
 
     @Override
+    public boolean alwaysAwaitsFence() {
+        return instance.alwaysAwaitsFence;
+    }
+
+    @Override
     public void discardSecret() {
         table.newSecrets++;
     }

@@ -71,6 +71,9 @@ final class World {
     @Nullable
     Duration fence;
 
+    /** The option of the instances with a directory. */
+    boolean alwaysAwaitsFence;
+
     /** The list, if the instances keep it themselves; otherwise null. */
     Set<String> directory;
 

@@ -155,6 +155,17 @@ final class DatabaseClusterTest {
     }
 
     @Test
+    @Tag("slow")
+    void withTheOptionEvenAFirstRequestWaitsForTheFenceAndARecovery() throws Exception {
+        fence = Duration.ofSeconds(5);
+        requestTimeout = Duration.ofSeconds(10);
+
+        assertThat(count(start(new DatabaseLink(database.pool()), Peers.Jdbc::alwaysAwaitFence, builder -> {})))
+                .isOne();
+        assertThat(database.column("content", "name = 'record'").get(0)).contains("recovery_millis: 16384");
+    }
+
+    @Test
     void aLockSendsNoStatement() throws Exception {
         fence = Duration.ofMinutes(10);
         Instance instance = start();

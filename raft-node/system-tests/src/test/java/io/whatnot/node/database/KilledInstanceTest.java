@@ -29,12 +29,13 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @StartsProcesses
 final class KilledInstanceTest extends Directories {
-    /** Prints the record when it has a lock. Its arguments are the URL, the table and its endpoint. */
+    /** Prints the record when it has a lock. Its arguments are the URL, the table, its endpoint and its fence. */
     public static void main(String[] arguments) throws Exception {
         DataSource source = new DriverDataSource(arguments[0], null, new Properties(), "shop", TestDatabase.PASSWORD);
-        Peers peers = Peers.jdbc(source).table(arguments[1]).fenceAfter(Duration.ofMinutes(10));
+        Peers peers = Peers.jdbc(source).table(arguments[1]).fenceAfter(Duration.parse(arguments[3]));
         NamespaceManager.builder()
                 .cluster("shop")
+                .requestTimeout(Duration.ofSeconds(15))
                 .withPeers(peers)
                 .withAddress(arguments[2])
                 .build()
@@ -58,14 +59,18 @@ final class KilledInstanceTest extends Directories {
 
     /** Another test's instance could take the default port after the kill, and would then rightly cause a recovery. */
     private NodeProcess start(String name) throws IOException {
+        return start(name, temporary, Duration.ofMinutes(10));
+    }
+
+    private NodeProcess start(String name, Path folder, Duration fence) throws IOException {
         String url = database.kind == TestDatabase.Kind.H2
                 ? "jdbc:h2:" + temporary.resolve("shop") + ";WRITE_DELAY=0"
                 : database.url;
         return NodeProcess.start(
                 temporary.resolve(name + ".log"),
                 KilledInstanceTest.class,
-                List.of("-Djava.io.tmpdir=" + temporary),
-                List.of(url, database.table, FreePorts.pairs(1).get(0)));
+                List.of("-Djava.io.tmpdir=" + folder),
+                List.of(url, database.table, FreePorts.pairs(1).get(0), fence.toString()));
     }
 
     private static String recordOf(NodeProcess process) {
@@ -80,6 +85,19 @@ final class KilledInstanceTest extends Directories {
 
     private Path fileOf(Platform.Identity process) {
         return temporary.resolve(process.evidence().split(" ", 2)[0]);
+    }
+
+    /** A new container has no proof. The fence and the recovery take longer than its first request may. */
+    @Test
+    void withoutItsFileTheFirstLockOfTheNextInstanceOutlastsTheWait() throws Exception {
+        Duration fence = Duration.ofSeconds(25);
+        try (NodeProcess killed = start("killed", temporary, fence)) {
+            recordOf(killed);
+            killed.kill();
+        }
+        try (NodeProcess next = start("next", Files.createDirectory(temporary.resolve("container")), fence)) {
+            assertThat(recordOf(next)).contains("recovery_millis", "these voters do not answer", "This wait ends in");
+        }
     }
 
     @Test

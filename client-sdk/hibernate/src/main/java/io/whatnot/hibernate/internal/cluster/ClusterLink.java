@@ -24,6 +24,11 @@ public final class ClusterLink implements WaitLimit.Subject {
     private static final String PATH = "/hibernate";
     private static final Duration START_WAIT = Duration.ofSeconds(1);
 
+    private static final String REFUSED =
+            "the transaction is refused before its commit, because other processes could keep old values in their second-level caches. Repeat it when this process has its cluster again";
+    private static final String UNTOLD =
+            "other processes could not be told of a write, so their second-level caches may serve old values if it takes effect. This process keeps trying";
+
     public final Coherence coherence;
 
     private final Supplier<WaitLimit> waitLimit;
@@ -51,16 +56,22 @@ public final class ClusterLink implements WaitLimit.Subject {
 
     /** Hides the changes from all processes. Returns what must run after their commit. */
     public Runnable beforeCommit(Changes changes) {
+        awaitStart(changes, REFUSED);
         MarkedCommit commit = coherence.mark(changes.items(), changes.wholeGroups(), changes.missesOlderReaders());
         try {
-            await(
-                    waitLimit.get().admit(this, commit.ready()),
-                    "the transaction is refused before its commit, because other processes could keep old values in their second-level caches. Repeat it when this process has its cluster again");
+            await(waitLimit.get().admit(this, commit.ready()), REFUSED);
         } catch (RuntimeException e) {
             commit.cancel();
             throw e;
         }
         return () -> awaitAfterCommit(commit.release());
+    }
+
+    /** The time of a mark counts from its request, so a plain invalidation waits for the cluster in its place. */
+    private void awaitStart(Changes changes, String consequence) {
+        if (coherence.awaitsStart()) {
+            await(waitLimit.get().admit(this, invalidateLater(changes)), consequence);
+        }
     }
 
     private void awaitAfterCommit(CompletableFuture<Void> step) {
@@ -75,11 +86,10 @@ public final class ClusterLink implements WaitLimit.Subject {
      * @param goesOn the same object for all writes of a session. Any thread may ask it, and it must not block
      */
     public void hideWhile(Changes changes, BooleanSupplier goesOn) {
+        awaitStart(changes, UNTOLD);
         CompletableFuture<Void> hidden = coherence.hideWhile(changes.wholeGroups(), goesOn);
         try {
-            await(
-                    waitLimit.get().limit(List.of(this), hidden),
-                    "other processes could not be told of a write, so their second-level caches may serve old values if it takes effect. This process keeps trying");
+            await(waitLimit.get().limit(List.of(this), hidden), UNTOLD);
         } catch (RuntimeException e) {
             invalidateLater(changes);
             throw e;

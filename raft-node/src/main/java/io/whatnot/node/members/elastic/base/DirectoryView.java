@@ -71,6 +71,11 @@ public final class DirectoryView {
         listing.entries().forEach((endpoint, entry) -> calls.peerPorts().set(endpoint, entry.peerPort()));
     }
 
+    /** See {@link Directory#alwaysAwaitsFence}. */
+    public boolean alwaysAwaitsFence() {
+        return directory.alwaysAwaitsFence();
+    }
+
     /** As of the latest listing; empty if unknown. */
     public String incarnation() {
         return latest == null ? "" : latest.incarnation();

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This instance's promise to serve as a leader only for a fixed time after a renewal of the record was sent. Each write of
- * the record is a renewal, also one by an earlier leader. {@code FenceWatch} is the side of those who rely on the promise.
+ * the record is a renewal, also one by an earlier leader. {@code TakeoverRules} are the side of those who rely on the promise.
  */
 public final class Fence {
     private static final Logger LOG = LoggerFactory.getLogger(Fence.class);

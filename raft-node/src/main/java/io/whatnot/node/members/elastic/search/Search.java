@@ -13,6 +13,7 @@ import io.whatnot.node.members.elastic.base.ThisInstance;
 import io.whatnot.node.members.elastic.base.Trouble;
 import io.whatnot.node.members.elastic.seat.Generation;
 import io.whatnot.node.members.elastic.seat.MemberId;
+import io.whatnot.node.members.elastic.takeover.Decision.Wait;
 import io.whatnot.node.members.elastic.takeover.Takeover;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,12 +25,16 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One time without a leader. Asks the known members, and after a moment also the instances that the platform names. Ends
  * when a leader serves. If none does, the {@link Takeover} gets its chance after each round.
  */
 public final class Search {
+    private static final Logger LOG = LoggerFactory.getLogger(Search.class);
+
     /** An election is over by then, so the platform is not asked with each change of the leader. */
     private static final long ELECTION_MILLIS = 700;
 
@@ -49,6 +54,15 @@ public final class Search {
     /** A shorter time without a leader is not worth a warning: on a busy machine, a first connection takes seconds. */
     private static final long QUIET_MILLIS = 15_000;
 
+    /** For each listed instance, so that they don't all take over at the same moment. */
+    private static final long SPREAD_MILLIS = 100;
+
+    /** A first start in a database is shorter, and needs no word. */
+    private static final long ANNOUNCED_MILLIS = 10_000;
+
+    /** Until then, the voters may only be slow to answer. */
+    private static final long ANNOUNCE_AFTER_MILLIS = 3_000;
+
     private final Loop loop;
     private final ThisInstance self;
     private final OtherInstances others;
@@ -66,6 +80,7 @@ public final class Search {
     /** Whether an instance with data has answered, or a known member may only be slow. */
     private boolean mayHaveMembers;
 
+    private boolean hasAnnounced;
     private boolean isOver;
 
     public Search(
@@ -102,26 +117,43 @@ public final class Search {
             return;
         }
         boolean isQuick = !self.knownEndpoints().isEmpty() && loop.now() - begunAt < ELECTION_MILLIS;
-        CompletableFuture<String> outcome = isQuick
-                ? ask(membersToAsk()).thenApply(answers -> "")
+        CompletableFuture<Optional<Wait>> outcome = isQuick
+                ? ask(membersToAsk()).thenApply(answers -> Optional.empty())
                 : CompletableFuture.completedFuture(this).thenCompose(Search::roundWithPlatform);
-        outcome.exceptionally(this::failed).thenAccept(problem -> {
-            if (!isOver && !problem.isEmpty()) {
-                report(problem);
-            }
-            long pause = pauseMillis();
-            long dueMillis = Math.max(QUICK_PAUSE_MILLIS, takeover.dueInMillis());
-            loop.after(
-                    isQuick ? QUICK_PAUSE_MILLIS : Math.min(dueMillis, random.nextLong(pause / 2, 3 * pause / 2)),
-                    this::round);
-        });
+        outcome.thenAccept(wait -> wait.ifPresent(this::waits))
+                .exceptionally(failure -> {
+                    failed(failure);
+                    return null;
+                })
+                .thenRun(() -> loop.after(isQuick ? QUICK_PAUSE_MILLIS : nextRoundMillis(), this::round));
     }
 
-    private String failed(Throwable failure) {
+    private void waits(Wait wait) {
+        if (!isOver) {
+            trouble.endsIn(wait.millis());
+            report(wait.reason());
+        }
+    }
+
+    /** A known end of the wait stays as it is. */
+    private void failed(Throwable failure) {
         if (Loop.cause(failure) instanceof IOException) {
             takeover.platformFailed();
         }
-        return Loop.reason(failure);
+        if (!isOver) {
+            report(Loop.reason(failure));
+        }
+    }
+
+    private long nextRoundMillis() {
+        long pause = pauseMillis();
+        long usual = random.nextLong(pause / 2, 3 * pause / 2);
+        long leftMillis = trouble.leftMillis();
+        return leftMillis == 0
+                ? usual
+                : Math.min(
+                        usual,
+                        Math.max(QUICK_PAUSE_MILLIS, leftMillis + random.nextLong(1 + SPREAD_MILLIS * listed.size())));
     }
 
     private long pauseMillis() {
@@ -139,13 +171,20 @@ public final class Search {
                 : 0;
         if (loop.now() - begunAt < QUIET_MILLIS + foundingMillis) {
             trouble.mayBe(problem);
+            if (!hasAnnounced
+                    && self.generation() == null
+                    && trouble.leftMillis() > ANNOUNCED_MILLIS
+                    && loop.now() - begunAt >= ANNOUNCE_AFTER_MILLIS) {
+                hasAnnounced = true;
+                LOG.info("This instance has no cluster yet: {}.", trouble.text());
+            }
         } else {
             trouble.is(problem);
         }
     }
 
     /** The members are asked meanwhile, so that a platform that is down or slow does not keep them apart. */
-    private CompletableFuture<String> roundWithPlatform() {
+    private CompletableFuture<Optional<Wait>> roundWithPlatform() {
         CompletableFuture<Set<String>> list = others.list().thenApply(endpoints -> listed = endpoints);
         CompletableFuture<Records.Read> read = Records.readAny(records);
         CompletableFuture<Void> both = CompletableFuture.allOf(list, read);
@@ -156,7 +195,7 @@ public final class Search {
                     String problem = whyNotJoined(answers);
                     if (!problem.isEmpty() || isOver) {
                         takeover.seesLeader();
-                        return CompletableFuture.completedFuture(problem);
+                        return CompletableFuture.completedFuture(Optional.of(Wait.indefinitely(problem)));
                     }
                     return takeover.consider(list.join(), read.join(), answers);
                 });

@@ -6,6 +6,8 @@ import io.whatnot.node.members.elastic.base.Fence;
 import io.whatnot.node.members.elastic.base.Loop;
 import io.whatnot.node.members.elastic.base.Records;
 import io.whatnot.node.members.elastic.seat.Generation;
+import io.whatnot.node.members.elastic.seat.MemberId;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -42,9 +44,11 @@ final class FenceWatch {
         }
     }
 
-    /** For how long the record has been as it is. */
-    long stillMillis() {
-        return hasRead ? loop.now() - since : 0;
+    /** Call it after {@link #saw}. */
+    Knowledge.Recorded evidence(
+            @Nullable ClusterRecord record, Map<MemberId, Platform.Fate> fates, Knowledge.@Nullable Table table) {
+        return new Knowledge.Recorded(
+                record, hasSeenRecord, hasSeenRenewal, loop.now() - since, loop.now() - failedAt, fates, table);
     }
 
     /** For how long the record's generation was seen at work. */
@@ -52,28 +56,7 @@ final class FenceWatch {
         return generation == null ? 0 : since - generationSince;
     }
 
-    boolean hasSeenRecord() {
-        return hasSeenRecord;
-    }
-
     void platformFailed() {
         failedAt = loop.now();
-    }
-
-    /** After an outage of the platform, a leader that has waited for it gets half the time to be first. */
-    boolean hasRunOut(long fenceMillis) {
-        return hasRead
-                && loop.now() - since >= Fence.withDrift(fenceMillis)
-                && loop.now() - failedAt >= fenceMillis / 2;
-    }
-
-    /** When the watched version will have stood still for so long; {@link Long#MAX_VALUE} if it has. */
-    long millisUntil(long stillMillis) {
-        return stillMillis() < stillMillis ? stillMillis - stillMillis() : Long.MAX_VALUE;
-    }
-
-    /** Whether somebody has written the record so lately that a leader seems to be at work. */
-    boolean seesRenewals(long fenceMillis) {
-        return hasSeenRenewal && loop.now() - since < fenceMillis / 2;
     }
 }

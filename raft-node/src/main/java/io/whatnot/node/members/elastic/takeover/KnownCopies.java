@@ -4,6 +4,7 @@ import io.whatnot.node.members.elastic.base.Absence;
 import io.whatnot.node.members.elastic.base.Loop;
 import io.whatnot.node.members.elastic.base.Report;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -30,8 +31,8 @@ final class KnownCopies {
         return report.status().lastIndex() > 0;
     }
 
-    /** Why these instances must wait; empty if they need not. */
-    String objection(ReachedInstances reached) {
+    /** One that may be alive, if no instance here has data. */
+    Optional<Knowledge.SilentCopy> silentCopy(ReachedInstances reached) {
         reached.present().forEach(this::heard);
         reached.absent().values().stream()
                 .filter(Absence::mayBeAlive)
@@ -39,13 +40,14 @@ final class KnownCopies {
                 .forEach(this::heard);
         reportedAt.values().removeIf(time -> loop.now() - time >= REMEMBER_MILLIS);
         if (reached.present().stream().noneMatch(KnownCopies::hasData)) {
-            for (String endpoint : reportedAt.keySet()) {
-                Absence why = reached.absent().get(endpoint);
+            for (var reported : reportedAt.entrySet()) {
+                Absence why = reached.absent().get(reported.getKey());
                 if (why != null && why.mayBeAlive()) {
-                    return "waiting for " + endpoint + ", which has the cluster's data (" + why + ")";
+                    return Optional.of(new Knowledge.SilentCopy(
+                            reported.getKey(), why, reported.getValue() + REMEMBER_MILLIS - loop.now()));
                 }
             }
         }
-        return "";
+        return Optional.empty();
     }
 }

@@ -1,5 +1,7 @@
 package io.whatnot.node.members.elastic.takeover;
 
+import com.google.common.collect.Maps;
+import io.whatnot.core.wire.StreamFailure.Reason;
 import io.whatnot.node.members.elastic.base.Absence;
 import io.whatnot.node.members.elastic.base.Generations;
 import io.whatnot.node.members.elastic.base.OtherInstances;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -50,6 +53,11 @@ record ReachedInstances(List<Report> present, Map<String, Absence> absent) {
         return present.stream()
                 .filter(report -> report.endpoint().equals(endpoint))
                 .findAny();
+    }
+
+    /** The absent that may run. One that refuses connections has ended, or is still starting. */
+    SortedMap<String, Absence> silent() {
+        return new TreeMap<>(Maps.filterValues(absent, why -> why.reason() != Reason.NOBODY_LISTENS));
     }
 
     Stream<Report> withData() {

@@ -24,6 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -43,7 +44,7 @@ final class Succession {
     private final OtherInstances others;
     private final @Nullable Records records;
     private final Records.Read read;
-    private final Grounds grounds;
+    private final Function<ReachedInstances, Decision> rules;
     private final RandomGenerator random;
 
     Succession(
@@ -52,15 +53,24 @@ final class Succession {
             OtherInstances others,
             @Nullable Records records,
             Records.Read read,
-            Grounds grounds,
+            Function<ReachedInstances, Decision> rules,
             RandomGenerator random) {
         this.loop = loop;
         this.self = self;
         this.others = others;
         this.records = records;
         this.read = read;
-        this.grounds = grounds;
+        this.rules = rules;
         this.random = random;
+    }
+
+    /** Fails with the reason to wait. */
+    Decision.Proceed requireAllowed(ReachedInstances reached) {
+        Decision decision = rules.apply(reached);
+        if (decision instanceof Decision.Proceed allowed) {
+            return allowed;
+        }
+        throw new IllegalStateException(((Decision.Wait) decision).reason());
     }
 
     /** Completes with what was done, or fails with the reason. */
@@ -80,12 +90,14 @@ final class Succession {
                         .max(Generations.ORDER)
                         .orElseThrow();
         if (records != null) {
-            return seal(all, ending, 0, 0).thenCompose(reached -> byRecord(records, ending, reached));
+            return seal(all, ending, 0, 0)
+                    .thenCompose(reached -> byRecord(records, ending, reached, requireAllowed(reached)));
         }
         // The sealed instances remember the planned epoch, in case the heir begins it and ends before they hear of it.
-        Generation next = withLoss(ending, all.topRevision(), TtlBounds.USUAL_MILLIS);
+        Generation next = withLoss(ending, all.topRevision(), TtlBounds.USUAL_MILLIS, false);
         long ballot = all.topBallot() + 1;
         return seal(all, ending, ballot, next.firstRevision()).thenCompose(reached -> {
+            requireAllowed(reached);
             if (reached.topRevision() > next.firstRevision()) {
                 throw overtaken();
             }
@@ -116,28 +128,29 @@ final class Succession {
                             && reached.withData().findAny().isEmpty()) {
                         throw new IllegalStateException("the instances with data have stopped answering");
                     }
-                    String objection = grounds.objection(reached);
-                    if (!objection.isEmpty()) {
-                        throw new IllegalStateException(objection);
-                    }
+
                     return reached;
                 });
     }
 
-    private CompletableFuture<String> byRecord(Records store, @Nullable Generation ending, ReachedInstances reached) {
+    private CompletableFuture<String> byRecord(
+            Records store, @Nullable Generation ending, ReachedInstances reached, Decision.Proceed allowed) {
         ClusterRecord old = read.record();
         Report heir = heir(reached, ending);
         long top = Math.max(reached.topRevision(), old == null ? 0 : old.topRevision());
         boolean isRecorded = old != null && old.generation().equals(ending);
-        boolean isFirst = ending == null && !grounds.suspectsDeletedRecord(reached);
-        long ttl = grounds.provesNoHolder(reached)
-                ? 0
-                : Math.max(old == null ? 0 : old.ttlMillis(), isRecorded || isFirst ? 0 : TtlBounds.USUAL_MILLIS);
+        long recordedTtl = old == null ? 0 : old.ttlMillis();
+        long ttl = switch (allowed.holders()) {
+            case NONE -> 0;
+            case AS_RECORDED ->
+                isRecorded || ending == null ? recordedTtl : Math.max(recordedTtl, TtlBounds.USUAL_MILLIS);
+            case UNKNOWN -> Math.max(recordedTtl, TtlBounds.USUAL_MILLIS);
+        };
         Optional<Report> original = originalOfCopy(reached);
         Generation next = isRecorded && ending != null && reached.meetsEveryMajority(ending)
                 ? new Generation(
                         ending.clusterId(), ending.number() + 1, ending.firstRevision(), ending.recoveryMillis())
-                : withLoss(original.isPresent() ? null : ending, top, ttl);
+                : withLoss(original.isPresent() ? null : ending, top, ttl, allowed.isAfterFence());
         ClusterRecord record = new ClusterRecord(
                 read.nextSerial(),
                 self.service(),
@@ -188,10 +201,11 @@ final class Succession {
     }
 
     /** Without a record, the time of day keeps two generations from having the same number. */
-    private Generation withLoss(@Nullable Generation ending, long topRevision, long recoveryMillis) {
+    private Generation withLoss(
+            @Nullable Generation ending, long topRevision, long recoveryMillis, boolean isAfterFence) {
         long now = loop.timeOfDay();
         long number = ending != null && records != null
-                ? Generations.numberAfter(ending, grounds.isAfterFence(), now)
+                ? Generations.numberAfter(ending, isAfterFence, now)
                 : Math.max(ending == null ? 1 : ending.number() + 1, records == null ? now : 0);
         return ending == null
                 ? new Generation(

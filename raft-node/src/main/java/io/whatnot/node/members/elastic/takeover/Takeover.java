@@ -1,11 +1,8 @@
 package io.whatnot.node.members.elastic.takeover;
 
-import io.whatnot.core.embedded.FenceTime;
 import io.whatnot.core.model.ReadableDuration;
-import io.whatnot.node.members.elastic.base.Absence;
 import io.whatnot.node.members.elastic.base.ClusterRecord;
 import io.whatnot.node.members.elastic.base.DirectoryView;
-import io.whatnot.node.members.elastic.base.Fence;
 import io.whatnot.node.members.elastic.base.Generations;
 import io.whatnot.node.members.elastic.base.Loop;
 import io.whatnot.node.members.elastic.base.OtherInstances;
@@ -13,17 +10,22 @@ import io.whatnot.node.members.elastic.base.Records;
 import io.whatnot.node.members.elastic.base.Report;
 import io.whatnot.node.members.elastic.base.ThisInstance;
 import io.whatnot.node.members.elastic.seat.Generation;
+import io.whatnot.node.members.elastic.takeover.Decision.Wait;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether instances without a leader begin a new generation: the first one, or one without the absent voters. One
- * object serves one time without a leader. A {@link Succession} does the work.
+ * Gathers what an instance without a leader can know, and begins a new generation when {@link TakeoverRules} allow it: the first one, or
+ * one without the absent voters. One object serves one time without a leader. A {@link Succession} does the work.
  */
 public final class Takeover {
     /** Voters that could elect a leader get this time for it. */
@@ -32,54 +34,17 @@ public final class Takeover {
     /** With a record: how long an instance leaves the work to the one for which it has sealed. */
     private static final long YIELD_MILLIS = 1_500;
 
-    /** For each listed instance, so that they don't all take over at the same moment. */
-    private static final long SPREAD_MILLIS = 100;
-
-    /** Half of the voters go on after this time. Raft's own time-out has passed before. */
-    private static final long PASS_OVER_MILLIS = 2_000;
-
     /** An instance that sees a cluster work for this time, and does not reach it, is an outsider. */
     private static final long OUTSIDE_MILLIS = 10_000;
 
-    /** So much longer than others an outsider waits, so that a service that starts again comes first. */
-    private static final long OUTSIDER_WAIT_MILLIS = 20_000;
-
     /** A takeover calls all instances. So the many without data leave it to those with data, for once to twice this time. */
     private static final long DEFER_MILLIS = 5_000;
-
-    /**
-     * An operator is believed, unless an instance is seen to run with another secret, or without one. Any program may have
-     * got the address of a dead voter, so other TLS alone counts only at an address that the platform lists.
-     */
-    private record OperatorsWord(Set<String> listed) implements Grounds {
-        @Override
-        public Set<String> concerned() {
-            return Set.of();
-        }
-
-        @Override
-        public String objection(ReachedInstances reached) {
-            for (var absent : new TreeMap<>(reached.absent()).entrySet()) {
-                String endpoint = absent.getKey();
-                Absence why = absent.getValue();
-                if (why.showsAnInstance()) {
-                    return "an instance runs at " + endpoint + ", and may have a cluster (" + why
-                            + "). Give all instances one secret, or stop that one";
-                }
-                if (why.showsAProgram() && listed.contains(endpoint)) {
-                    return endpoint + " is listed as an instance, and runs with other TLS (" + why + "). It may have a"
-                            + " cluster. Give all instances one secret, stop that one, or take it off the list";
-                }
-            }
-            return "";
-        }
-    }
 
     private final Loop loop;
     private final ThisInstance self;
     private final OtherInstances others;
     private final @Nullable Records records;
-    private final TimeGrounds byTime;
+    private final ListWatch listWatch;
     private final FenceWatch watch;
     private final KnownCopies copies;
     private final RandomGenerator random;
@@ -91,9 +56,6 @@ public final class Takeover {
 
     private long consideredAt;
     private @Nullable Long defersUntil;
-    /** How long the record must stand still. */
-    private long stillMillis;
-
     private @Nullable Generation recorded;
 
     public Takeover(
@@ -107,7 +69,7 @@ public final class Takeover {
         this.self = self;
         this.others = others;
         this.records = records;
-        this.byTime = new TimeGrounds(loop, self, trustedAfter);
+        this.listWatch = new ListWatch(loop, trustedAfter);
         this.watch = new FenceWatch(loop);
         this.copies = new KnownCopies(loop);
         this.random = random;
@@ -118,11 +80,6 @@ public final class Takeover {
 
     public void heard(Report report) {
         copies.heard(report);
-    }
-
-    /** When a wait for the record is over; {@link Long#MAX_VALUE} if there is none. */
-    public long dueInMillis() {
-        return watch.millisUntil(stillMillis);
     }
 
     public void seesLeader() {
@@ -138,9 +95,10 @@ public final class Takeover {
      * Takes over if that is needed and allowed.
      *
      * @param some the answers of the known voters, and of a few others
-     * @return why this instance must wait; empty if a generation has begun
+     * @return empty if a generation has begun, or is about to
      */
-    public CompletableFuture<String> consider(Set<String> listed, Records.Read read, OtherInstances.Answers some) {
+    public CompletableFuture<Optional<Wait>> consider(
+            Set<String> listed, Records.Read read, OtherInstances.Answers some) {
         if (loop.now() - consideredAt >= LEADERLESS_MILLIS) {
             since = loop.now(); // this process or its platform stood still, and anything may have happened
             watch.platformFailed();
@@ -148,57 +106,103 @@ public final class Takeover {
         consideredAt = loop.now();
         watch.saw(read);
         ClusterRecord record = read.record();
-        stillMillis = record == null
-                ? FenceTime.firstStartMillis(self.fence().millis())
-                : Fence.withDrift(record.fenceMillis());
-        stillMillis += random.nextLong(1 + SPREAD_MILLIS * listed.size());
         if (record != null && heeds(record)) {
-            return CompletableFuture.completedFuture("");
+            return nothingToDo();
         }
-        byTime.listed(listed);
+        listWatch.saw(listed);
         if (self.report().leader() != null) {
             seesLeader();
-            return CompletableFuture.completedFuture("");
+            return nothingToDo();
         }
         if (self.hasPromisedWithin(records == null ? ThisInstance.PROMISE_MILLIS : YIELD_MILLIS)) {
-            return CompletableFuture.completedFuture("");
+            return nothingToDo();
         }
         if (self.replica() == Report.Replica.NONE && !self.isWilling()) {
-            return CompletableFuture.completedFuture(self.isLeaving() ? "" : "no instance that answers has a leader");
+            return self.isLeaving() ? nothingToDo() : waits(Wait.indefinitely("no instance that answers has a leader"));
         }
         ReachedInstances reached = ReachedInstances.of(self.report(), some);
-        Grounds grounds = records == null ? byTime : byRecord(record, listed, reached);
         if (isOutside(record, reached)) {
             self.seesClusterFromOutside();
         }
-        boolean losesNothing = record != null && reached.meetsEveryMajority(record.generation());
-        String doubt = losesNothing ? "" : doubtOfTable(record);
-        if (!doubt.isEmpty()) {
-            return CompletableFuture.completedFuture(doubt);
-        }
-        return requireGrounds(grounds, record, reached)
-                .thenApply(allowed -> require(whoComesFirst(record, reached), reached))
-                .thenCompose(allowed -> survey(listed, grounds.concerned(), losesNothing))
-                .thenCompose(all -> requireGrounds(grounds, record, all))
-                .thenCompose(all -> succession(read, grounds).execute(all))
-                .thenApply(done -> "");
+        return new Attempt(listed, read).begin(reached);
     }
 
-    /** A running cluster whose table was emptied or restored writes its record again with its next renewal. */
-    private String doubtOfTable(@Nullable ClusterRecord record) {
-        DirectoryView directory = others.directory().orElse(null);
-        long millis = FenceTime.firstStartMillis(self.fence().millis());
-        if (directory == null
-                || Math.min(directory.intactMillis(), watch.stillMillis()) >= millis
-                || (record != null
-                        && (record.incarnation().isEmpty()
-                                || record.incarnation().equals(directory.incarnation())))) {
-            return "";
+    private static CompletableFuture<Optional<Wait>> nothingToDo() {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    private static CompletableFuture<Optional<Wait>> waits(Wait wait) {
+        return CompletableFuture.completedFuture(Optional.of(wait));
+    }
+
+    /** The steps that follow one read of the list and the record. */
+    private final class Attempt {
+        private final Set<String> listed;
+        private final Records.Read read;
+        private final @Nullable ClusterRecord record;
+        private final Proofs proofs = new Proofs(self, others);
+
+        Attempt(Set<String> listed, Records.Read read) {
+            this.listed = listed;
+            this.read = read;
+            this.record = read.record();
         }
-        return (record == null
-                        ? "the table has no record of the cluster, as at its very first start"
-                        : "the database has restarted or was restored, so the cluster's record may be old")
-                + ". A running cluster gets " + ReadableDuration.ofMillis(millis) + " to write its own";
+
+        /** It calls all instances only if the answers of some allow a takeover. */
+        CompletableFuture<Optional<Wait>> begin(ReachedInstances some) {
+            return ifAllowed(some, () -> {
+                long deferMillis = deferMillis(some);
+                if (deferMillis > 0) {
+                    return waits(Wait.forMillis(deferMillis, WaitReasons.OTHERS_HAVE_DATA));
+                }
+                boolean losesNothing = record != null && some.meetsEveryMajority(record.generation());
+                return survey(listed, records == null ? listWatch.recent() : votersOf(record), losesNothing)
+                        .thenCompose(all -> ifAllowed(
+                                all,
+                                () -> succession(read, this::decide)
+                                        .execute(all)
+                                        .thenCompose(done -> nothingToDo())));
+            });
+        }
+
+        private CompletableFuture<Optional<Wait>> ifAllowed(
+                ReachedInstances reached, Supplier<CompletableFuture<Optional<Wait>>> next) {
+            Knowledge known = knowledge(reached);
+            CompletableFuture<?> inquiry = known.evidence() instanceof Knowledge.Recorded seen
+                    ? proofs.inquire(seen.voters(), reached, TakeoverRules.fenceMillis(known, seen) != 0)
+                    : nothingToDo();
+            return inquiry.thenCompose(inquired -> decide(reached) instanceof Wait wait ? waits(wait) : next.get());
+        }
+
+        private Decision decide(ReachedInstances reached) {
+            return TakeoverRules.decide(knowledge(reached));
+        }
+
+        private Knowledge knowledge(ReachedInstances reached) {
+            boolean mayElect = mayGetLeader(record, reached);
+            if (!mayElect) {
+                tooFewAt = loop.now();
+            }
+            Optional<DirectoryView> directory = others.directory();
+            Knowledge.Table table = directory
+                    .map(view -> new Knowledge.Table(view.intactMillis(), view.incarnation()))
+                    .orElse(null);
+            return new Knowledge(
+                    new Knowledge.Self(
+                            self.id().endpoint(),
+                            self.service(),
+                            self.replica() != Report.Replica.NONE,
+                            self.isOutsider(),
+                            self.fence().millis(),
+                            directory.filter(DirectoryView::alwaysAwaitsFence).isPresent(),
+                            self.millisWithoutLeader()),
+                    reached,
+                    listed,
+                    records == null ? listWatch.evidence(reached) : watch.evidence(record, proofs.fates(), table),
+                    loop.now() - since,
+                    mayElect ? OptionalLong.of(loop.now() - Math.max(since, tooFewAt)) : OptionalLong.empty(),
+                    copies.silentCopy(reached));
+        }
     }
 
     private boolean isOutside(@Nullable ClusterRecord record, ReachedInstances reached) {
@@ -209,35 +213,14 @@ public final class Takeover {
                 && reached.generation().isEmpty();
     }
 
-    /** Why this instance leaves a takeover to others for now; empty if it does not. */
-    private String whoComesFirst(@Nullable ClusterRecord record, ReachedInstances reached) {
-        if (self.replica() != Report.Replica.NONE) {
-            return "";
-        }
-        if (self.isOutsider()
-                && watch.stillMillis()
-                        < OUTSIDER_WAIT_MILLIS + (record == null ? self.fence().millis() : record.fenceMillis())) {
-            return "the cluster has stopped, but this instance has never reached it. It gives the others "
-                    + ReadableDuration.ofMillis(OUTSIDER_WAIT_MILLIS) + " to start again";
-        }
-        if (reached.withData().findAny().isEmpty()) {
-            return "";
+    /** For how much longer this instance leaves a takeover that is allowed to those with data. */
+    private long deferMillis(ReachedInstances reached) {
+        if (self.replica() != Report.Replica.NONE
+                || reached.withData().findAny().isEmpty()) {
+            return 0;
         }
         defersUntil = defersUntil == null ? loop.now() + random.nextLong(DEFER_MILLIS, 2 * DEFER_MILLIS) : defersUntil;
-        return loop.now() - defersUntil < 0 ? "an instance with data is about to take over" : "";
-    }
-
-    /** A record that was deleted or restored from a backup does not name the real voters, so the own fence stands for theirs. */
-    private Grounds byRecord(@Nullable ClusterRecord record, Set<String> listed, ReachedInstances reached) {
-        RecordedVoters voters =
-                new RecordedVoters(record, self.service(), listed, loop.now() - since >= PASS_OVER_MILLIS);
-        long recorded = record == null ? 0 : record.fenceMillis();
-        long fenceMillis = record == null || voters.areBehind(reached)
-                ? Math.max(recorded, self.fence().millis())
-                : recorded;
-        return fenceMillis == 0
-                ? new ProofGrounds(self, others, voters)
-                : new FenceGrounds(voters, watch, fenceMillis, others);
+        return defersUntil - loop.now();
     }
 
     /** Takes over on an operator's word. Completes with what was done. */
@@ -252,15 +235,22 @@ public final class Takeover {
                                 + ReadableDuration.ofMillis(record.fenceMillis())
                                 + ". See what \"whatnot status\" says");
                     }
-                    Grounds word = new OperatorsWord(listed);
-                    return survey(listed, new RecordedVoters(record, self.service(), listed, false).endpoints(), false)
-                            .thenApply(all -> require(word.objection(all), all))
-                            .thenCompose(all -> succession(read, word).execute(all));
+                    Succession succession = succession(read, all -> TakeoverRules.onOperatorsWord(all, listed));
+                    return survey(listed, votersOf(record), false).thenCompose(all -> {
+                        succession.requireAllowed(all);
+                        return succession.execute(all);
+                    });
                 }));
     }
 
-    private Succession succession(Records.Read read, Grounds grounds) {
-        return new Succession(loop, self, others, records, read, grounds, random);
+    private static Set<String> votersOf(@Nullable ClusterRecord record) {
+        return record == null
+                ? Set.of()
+                : record.voters().stream().map(voter -> voter.id().endpoint()).collect(Collectors.toSet());
+    }
+
+    private Succession succession(Records.Read read, Function<ReachedInstances, Decision> rules) {
+        return new Succession(loop, self, others, records, read, rules, random);
     }
 
     /** Returns whether the record has made this instance the heir. Its taker may have ended before it could say so. */
@@ -298,28 +288,6 @@ public final class Takeover {
         endpoints.remove(self.id().endpoint());
         return (losesNothing ? others.ask(endpoints, report -> {}) : others.askAfresh(endpoints))
                 .thenApply(answers -> ReachedInstances.of(self.report(), answers));
-    }
-
-    /** Fails with the reason to wait. */
-    private CompletableFuture<ReachedInstances> requireGrounds(
-            Grounds grounds, @Nullable ClusterRecord record, ReachedInstances reached) {
-        return grounds.inquire(reached).thenApply(inquired -> {
-            String ofCopies = copies.objection(reached);
-            String objection = grounds.objection(reached);
-            if (!mayGetLeader(record, reached)) {
-                tooFewAt = loop.now();
-            } else if (objection.isEmpty() && loop.now() - Math.max(since, tooFewAt) < LEADERLESS_MILLIS) {
-                objection = "the voters are electing a leader";
-            }
-            return require(objection.isEmpty() ? ofCopies : objection, reached);
-        });
-    }
-
-    private static ReachedInstances require(String objection, ReachedInstances reached) {
-        if (!objection.isEmpty()) {
-            throw new IllegalStateException(objection);
-        }
-        return reached;
     }
 
     private static boolean mayGetLeader(@Nullable ClusterRecord record, ReachedInstances reached) {
