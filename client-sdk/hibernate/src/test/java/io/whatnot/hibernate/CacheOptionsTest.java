@@ -81,12 +81,26 @@ final class CacheOptionsTest extends TwoInstances {
     }
 
     @Test
+    void aByteOrderMarkOrASecondSpellingHidesNoSetting() {
+        for (String mark : List.of("\uFEFF", "\u00EF\u00BB\u00BF")) {
+            assertThatThrownBy(() -> start(readerClient, mark + PREFIX + "replica_lag=2h\u00A0"))
+                    .hasStackTraceContaining("0s to 1h");
+        }
+        assertThatThrownBy(() -> start(readerClient, PREFIX + "replica_lag=5s", PREFIX + "replica-lag=0s"))
+                .hasStackTraceContaining("it is also set as");
+    }
+
+    @Test
     void settingsWithoutEffectAreNamed() {
         ByteArrayOutputStream log = new ByteArrayOutputStream();
         PrintStream usual = System.err;
         System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
         try {
-            start(readerClient, "hibernate.javax.cache.uri=ehcache.xml", PREFIX + "regions.prodcts.maximum_size=1");
+            start(
+                    readerClient,
+                    "hibernate.javax.cache.uri=ehcache.xml",
+                    PREFIX + "regions.prodcts.maximum_size=1",
+                    "hibernate.whatnot.replica_lag=5s");
             start(
                     readerClient,
                     "hibernate.cache.region.factory_class=org.hibernate.cache.internal.NoCachingRegionFactory");
@@ -96,7 +110,10 @@ final class CacheOptionsTest extends TwoInstances {
 
         assertThat(log.toString(StandardCharsets.UTF_8))
                 .contains(
-                        "hibernate.javax.cache.uri has no effect", "[prodcts] have no effect", "but it is not in use");
+                        "hibernate.javax.cache.uri has no effect",
+                        "[prodcts] have no effect",
+                        "hibernate.whatnot.replica_lag has no effect",
+                        "but it is not in use");
     }
 
     @Test

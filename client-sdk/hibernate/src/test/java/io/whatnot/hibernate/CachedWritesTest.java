@@ -159,6 +159,14 @@ final class CachedWritesTest extends TwoInstances {
                         session -> session.createNativeQuery("delete from Product_Label", Object.class)
                                 .addSynchronizedQuerySpace("PRODUCT_LABEL")
                                 .executeUpdate()),
+                write("native with a blank table", session -> reprice(session, "")),
+                write("native with a wrong table", session -> reprice(session, "products")),
+                write(
+                        "native query that writes",
+                        session -> session.createNativeQuery(
+                                        "select id as \"owner's id\" from final table (update Product set price = 11)",
+                                        Object.class)
+                                .list()),
                 write("many rows", session -> {
                     LongStream.range(3, 1_200).forEach(id -> session.persist(Product.of(id, null)));
                     session.createSelectionQuery("from Product", Product.class)
@@ -175,6 +183,12 @@ final class CachedWritesTest extends TwoInstances {
                 write("child session that flushes at the commit", session -> {
                     Session child = session.sessionWithOptions().connection().openSession();
                     product(child, 1).colours.add("blue");
+                }),
+                Named.of("plain SQL on an entity's collections, and its eviction", factory -> {
+                    factory.inTransaction(session -> session.doWork(connection -> connection
+                            .createStatement()
+                            .execute("delete from Product_colours; delete from Product_Label")));
+                    factory.getCache().evict(Product.class, 1L);
                 }),
                 Named.of("other tenant", factory -> {
                     try (Session session = factory.withOptions()
@@ -196,6 +210,12 @@ final class CachedWritesTest extends TwoInstances {
                                         .executeUpdate())));
     }
 
+    private static void reprice(Session session, String table) {
+        session.createNativeQuery("update Product set price = 11", Object.class)
+                .addSynchronizedQuerySpace(table)
+                .executeUpdate();
+    }
+
     private static void rewrite(StatelessSession session) {
         Product changed = Product.of(1, null);
         changed.version = session.get(Product.class, 1L).version;
@@ -205,6 +225,27 @@ final class CachedWritesTest extends TwoInstances {
 
     private static Named<Consumer<SessionFactory>> write(String name, Consumer<Session> work) {
         return Named.of(name, factory -> factory.inTransaction(work));
+    }
+
+    @Test
+    void aPoolMayCommitWhatAClosedSessionHasLeftOpen() {
+        cached(TwoInstances::price);
+        try (Session session = start(writerClient, "hibernate.connection.url=" + database.getURL())
+                .openSession()) {
+            session.beginTransaction();
+            product(session, 1).price = 11;
+            session.flush();
+        }
+
+        until(() -> readersPrice() == 11);
+    }
+
+    @Test
+    void theEvictionOfANullIdDoesNothing() {
+        cached(TwoInstances::price);
+        reader.getCache().evict(Product.class, null);
+
+        assertThat(isHit(TwoInstances::price)).isTrue();
     }
 
     @ParameterizedTest

@@ -40,6 +40,11 @@ final class Replicas {
                             + ", but must be from 0s to 1h",
                     "Set it to the largest lag of your replicas, such as 5s, or to 0s if you read from none.");
         }
+        String text = environment.getProperty(PROPERTY, "").strip();
+        if (text.matches("0*[1-9][0-9]*")) { // Spring would take it for milliseconds
+            throw new WrongPropertyException(
+                    PROPERTY + " is " + text + ", but needs a unit", "Write " + text + "s or " + text + "ms.");
+        }
         if (lag == null && !needsOne) {
             return Optional.empty();
         }
@@ -55,7 +60,7 @@ final class Replicas {
     void warnOfTenants() {
         if (!hasWarnedOfTenants.getAndSet(true)) {
             LOG.warn(
-                    "The application has an AbstractRoutingDataSource. If it routes by tenant, a cache can give one tenant the data of another: tenants share entries unless the key names them. Put the tenant into each key of Spring's caches, and give Hibernate a CurrentTenantIdentifierResolver with multi-tenancy. If it routes only to replicas, you need not do anything.");
+                    "The application has an AbstractRoutingDataSource. If it routes by tenant, a cache can give one tenant the data of another: tenants share entries unless the key names them. Put the tenant into each key of Spring's caches, and give Hibernate a CurrentTenantIdentifierResolver with multi-tenancy. If it routes only to replicas, you need not do anything; logging.level.io.whatnot.spring.Replicas=error turns this warning off.");
         }
     }
 }

@@ -267,6 +267,12 @@ final class DataSourcesTest {
                 .run(context -> assertThat(context)
                         .getFailure()
                         .hasStackTraceContaining("whatnot.cache.replica-lag is 2h, but must be from 0s to 1h"));
+        application
+                .withPropertyValues("whatnot.cache.replica-lag=5")
+                .withBean(LocalContainerEntityManagerFactoryBean.class, () -> unit(h2(), Map.of()))
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining("whatnot.cache.replica-lag is 5, but needs a unit"));
     }
 
     private static LocalContainerEntityManagerFactoryBean unit(DataSource source, Map<String, Object> more) {

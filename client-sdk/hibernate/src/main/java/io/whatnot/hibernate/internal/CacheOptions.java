@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -29,6 +30,7 @@ public final class CacheOptions {
             Pattern.compile("(?:regions\\.(.+)\\.)?(maximum[-_]size|expire[-_]after[-_](write|access))");
     private static final Pattern OF_OTHER_PROVIDER = Pattern.compile(
             "(hibernate\\.(javax\\.cache|cache\\.(infinispan|hazelcast|redisson|ehcache))|net\\.sf\\.ehcache)\\..*");
+    private static final Pattern MISSPELLED = Pattern.compile("(?i)hibernate\\..*whatnot\\..*");
     private static final String ALL_REGIONS = "";
     private static final Duration NEVER = ChronoUnit.FOREVER.getDuration();
 
@@ -49,7 +51,9 @@ public final class CacheOptions {
     CacheOptions(Map<String, Object> settings) {
         this.namespace = namespaceOf(settings.get(NAMESPACE));
         this.isNamespaceReady = settings.get(NAMESPACE) instanceof BooleanSupplier ready ? ready : () -> true;
-        settings.forEach((name, value) -> {
+        Map<String, String> given = new HashMap<>();
+        settings.forEach((written, value) -> {
+            String name = clean(written);
             if (OF_OTHER_PROVIDER.matcher(name).matches()) {
                 CoherentRegionFactory.LOG.warn(
                         "{} has no effect, because the second-level cache is Whatnot's. Move its sizes and expiry times to {}maximum_size and {}expire_after_write, and remove it.",
@@ -58,12 +62,24 @@ public final class CacheOptions {
                         PREFIX);
             } else if (name.startsWith(PREFIX) && !name.equals(NAMESPACE)) {
                 try {
+                    String other = given.putIfAbsent(name.replace('-', '_'), name);
+                    if (other != null && !name.contains(".regions.")) {
+                        throw new IllegalArgumentException("it is also set as " + other);
+                    }
                     set(name.substring(PREFIX.length()), value);
                 } catch (IllegalArgumentException e) {
                     throw new CacheException(name + " is wrong: " + e.getMessage() + ". Correct it, or leave it out");
                 }
+            } else if (MISSPELLED.matcher(name).matches() && !name.equals(NAMESPACE)) {
+                CoherentRegionFactory.LOG.warn(
+                        "{} has no effect. The cache's settings begin with exactly {}", name, PREFIX);
             }
         });
+    }
+
+    /** Java reads the byte order mark of a properties file as part of its first name, and as Latin-1. */
+    private static String clean(String text) {
+        return text.replaceAll("^\u00EF\u00BB\u00BF|[\u00A0\u200B\uFEFF]", "").strip();
     }
 
     private static Supplier<Namespace> namespaceOf(@Nullable Object value) {
@@ -79,7 +95,7 @@ public final class CacheOptions {
     }
 
     private void set(String name, Object value) {
-        String text = String.valueOf(value).strip();
+        String text = clean(String.valueOf(value));
         Matcher ofRegion = OF_REGION.matcher(name);
         if (ofRegion.matches()) {
             String region = Objects.requireNonNullElse(ofRegion.group(1), ALL_REGIONS);
@@ -87,7 +103,7 @@ public final class CacheOptions {
                 sizes.put(region, (long) count(text));
             } else {
                 (ofRegion.group(3).equals("write") ? expiries : idleTimes)
-                        .put(region, text.equalsIgnoreCase("never") ? NEVER : duration(value));
+                        .put(region, text.equalsIgnoreCase("never") || NEVER.equals(value) ? NEVER : duration(value));
             }
             return;
         }
@@ -123,7 +139,10 @@ public final class CacheOptions {
     }
 
     private static Duration duration(Object value) {
-        return Durations.parse(value instanceof Duration time ? time.toMillis() + "ms" : String.valueOf(value));
+        return Durations.parse(
+                value instanceof Duration time
+                        ? TimeUnit.MILLISECONDS.convert(time) + "ms"
+                        : clean(String.valueOf(value)));
     }
 
     long sizeOf(String region) {

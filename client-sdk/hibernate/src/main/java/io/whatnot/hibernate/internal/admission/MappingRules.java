@@ -310,7 +310,10 @@ final class MappingRules {
     }
 
     private static Stream<Finding> ofSql(@Nullable String fragment, String place) {
-        return when(fragment != null && !SqlText.of(fragment).readsOnlyItsRow(), Refusal.OWN_SQL, place);
+        return when(
+                fragment != null && !SqlText.of(fragment).readsOnlyItsRow(),
+                Refusal.OWN_SQL,
+                "the SQL \"" + fragment + "\" of " + place);
     }
 
     /** Hibernate 7.4 has temporal and audited mappings. */

@@ -9,7 +9,7 @@ public enum Refusal {
     SHARED_VALUE("Hibernate does not copy this mutable value, so all sessions would share one object"),
     ARRAY("Hibernate can lose the elements of an array if it or its owner is cached. Map it as a List"),
     OWN_SQL(
-            "its SQL may read more than the row: it has a subquery, the time, or a function that the cache does not know"),
+            "its SQL may read more than the row: it has a subquery, the time, or a function that the cache does not know. A generated column can take its place"),
     UNIQUE_KEY("it refers to a column other than the id"),
     BATCHED_REFERENCE(
             "Hibernate would put a proxy into an eager reference whose target is loaded in batches, and may be missing or of a subclass"),
@@ -17,7 +17,8 @@ public enum Refusal {
             "it refers to an entity whose version starts below 0, which Hibernate can take for unsaved while it loads it"),
     REFERENCE_IN_ID("its id has a reference, whose target a hit would load. Map that with @MapsId"),
     REFERENCE_TO_TENANT("all tenants share it, but it refers to the row of one"),
-    UNCACHED_ELEMENTS("its elements are not cached, so a hit would need a statement for each"),
+    UNCACHED_ELEMENTS(
+            "its elements are not cached, so a hit would need a statement for each. Their class needs @Cache, and a mapping that is stored"),
 
     // ---- by the session
     FILTER("a filter applies to it"),

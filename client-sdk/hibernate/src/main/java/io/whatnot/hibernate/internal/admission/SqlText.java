@@ -2,30 +2,40 @@ package io.whatnot.hibernate.internal.admission;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
  * What the words of a statement, or of a fragment in a mapping, give away. It parses nothing, so it errs on the safe side.
+ * It takes linear time.
  *
- * @param names all its words in lower case, among which are its tables
+ * @param names all its words and quoted names in lower case, among which are its tables
  * @param isChanging whether its result can change without a write
  * @param readsOnlyItsRow whether a fragment is a function of its row's columns
  */
 public record SqlText(Set<String> names, boolean writes, boolean locks, boolean isChanging, boolean readsOnlyItsRow) {
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}_$]++");
-    private static final Pattern NO_CODE = Pattern.compile("'[^']*+'|--[^\\n]*+|/\\*.*?\\*/", Pattern.DOTALL);
-    private static final Pattern CALL = Pattern.compile("([\\p{L}\\p{N}_$]++)[\"`]?\\s*+\\(");
+    private static final Pattern QUOTED =
+            Pattern.compile("'[^']*+'?|\"([^\"]*+)\"?|`([^`]*+)`?|--[^\\r\\n]*+|/\\*.*?(?:\\*/|\\z)", Pattern.DOTALL);
+
+    /** Databases differ in where a string or a comment with one of these ends. Comments can also be nested. */
+    private static final Pattern DIALECT = Pattern.compile("[$#\\[\\\\]|//|--\\S|/\\*m?!|\\bq'");
+
+    private static final Pattern CALL = ofWords("(?<![\\w$])([\\w$]++)\"?\\s*+\\(");
     private static final Pattern LOCK =
-            Pattern.compile("\\b(for\\s+(no\\s+key\\s+|key\\s+)?(update|share)|lock\\s+in|updlock|holdlock)\\b");
-    private static final Pattern WRITE = Pattern.compile(
-            "(?<![\\w.\"`])((insert|merge|replace)\\s+(ignore\\s+)?into|delete\\s+from|update\\s+(\\S+\\s+){1,4}set)\\b");
-    private static final Pattern CHANGING = Pattern.compile(
-            "(?<![\\w.])(current_(date|time|timestamp|user|setting)|session_user|localtime(stamp)?|sys(date|timestamp)|next\\s+value"
-                    + "|(now|curdate|curtime|getdate|sysdatetime|\\w+_timestamp|utc_\\w+|rand|random|(\\w+_)?uuid|newid|nextval)(?=\\s*\\())\\b");
+            ofWords("\\b(for\\s++(no\\s++key\\s++|key\\s++)?(update|share)|lock\\s++in|updlock|holdlock)\\b");
+    private static final Pattern WRITE =
+            ofWords("(?<![\\w.'\"`])((insert|merge|replace)\\s++(\\w++\\s++)?into|delete\\s++from|truncate\\s++table"
+                    + "|update\\W++(\\w++\\W++){1,7}?set)\\b|[(;]\\s*+(delete\\b|truncate\\s++[^(])");
+    private static final Pattern CHANGING = ofWords(
+            "(?<![\\w.])(current_(date|time|timestamp|user|setting)|session_user|localtime(stamp)?|sys(date|timestamp)|next\\s++value"
+                    + "|(now|curdate|curtime|getdate|sysdatetime|\\w+_timestamp|utc_\\w+|(\\w+_)?(rand|random|uuid)|newid|nextval)(?=\"?\\s*+\\())\\b"
+                    + "|(?<![\\w@<])@\\w");
     private static final Set<String> PURE = Set.of(
             "and",
             "or",
@@ -78,16 +88,30 @@ public record SqlText(Set<String> names, boolean writes, boolean locks, boolean 
         return KNOWN.get(sql, SqlText::scan);
     }
 
+    private static Pattern ofWords(String regex) {
+        return Pattern.compile(regex, Pattern.UNICODE_CHARACTER_CLASS);
+    }
+
     private static SqlText scan(String sql) {
         String lower = sql.toLowerCase(Locale.ROOT);
-        String code = NO_CODE.matcher(lower).replaceAll(" ");
         Set<String> names =
-                WORD.matcher(lower).results().map(MatchResult::group).collect(Collectors.toUnmodifiableSet());
-        boolean isChanging = CHANGING.matcher(code).find();
+                WORD.matcher(lower).results().map(MatchResult::group).collect(Collectors.toCollection(HashSet::new));
+        String code = QUOTED.matcher(lower).replaceAll(quoted -> {
+            String name = quoted.group(1) != null ? quoted.group(1) : quoted.group(2);
+            if (name == null) {
+                return " ";
+            }
+            names.add(name);
+            return '"' + name.replaceAll("[^\\p{L}\\p{N}]", "_") + '"';
+        });
+        boolean mayHideCode = DIALECT.matcher(lower).find() || lower.indexOf("/*") != lower.lastIndexOf("/*");
+        Predicate<Pattern> has = pattern -> pattern.matcher(code).find()
+                || (mayHideCode && pattern.matcher(lower).find());
+        boolean isChanging = has.test(CHANGING);
         return new SqlText(
-                names,
-                WRITE.matcher(code).find(),
-                LOCK.matcher(code).find(),
+                Set.copyOf(names),
+                has.test(WRITE),
+                has.test(LOCK),
                 isChanging,
                 !isChanging
                         && !names.contains("select")

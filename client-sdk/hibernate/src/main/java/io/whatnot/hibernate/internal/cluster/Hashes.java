@@ -50,6 +50,7 @@ public final class Hashes {
     /** Mappings and native queries spell a table or a column in their own ways. */
     public static String plainName(String name) {
         return name.substring(name.lastIndexOf('.') + 1)
+                .strip()
                 .replaceAll("[\"`\\[\\]]", "")
                 .toLowerCase(Locale.ROOT);
     }

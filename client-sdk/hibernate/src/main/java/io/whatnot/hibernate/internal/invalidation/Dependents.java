@@ -107,7 +107,7 @@ public final class Dependents {
         }
     }
 
-    /** For rows of an entity that have changed in a way that nobody knows. Leaves its own entries to the caller. */
+    /** For rows of an entity, or of its element and join tables, that have changed in a way that nobody knows. Leaves its own entries to the caller. */
     public void addOtherReaders(EntityPersister entity, Changes changes) {
         long own = Hashes.role(entity.getRootEntityName());
         for (long table : readers().tablesOf(entity)) {
@@ -116,6 +116,17 @@ public final class Dependents {
                     .filter(reader -> reader.role() != own || reader instanceof TableReader.Whole)
                     .forEach(reader -> changes.addGroup(reader.role()));
         }
+        factory.getMappingMetamodel().forEachCollectionDescriptor(collection -> {
+            if (!collection.isOneToMany()
+                    && collection.getOwnerEntityPersister().getRootEntityName().equals(entity.getRootEntityName())) {
+                addTables(
+                        LongStream.of(Hashes.table(collection
+                                .getAttributeMapping()
+                                .getKeyDescriptor()
+                                .getKeyTable())),
+                        changes);
+            }
+        });
     }
 
     public void addQueriesOn(CollectionPersister collection, Changes changes) {

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The entities with one root. Each lasts until its row is written. */
 final class CachedEntity extends CachedRole implements EntityDataAccess {
+    /** Nothing is stored under it. */
+    private static final Object NO_ID = new Object();
+
     CachedEntity(DomainRegion region, DomainDataCachingConfig config, SessionFactoryImplementor factory) {
         super(region, config, factory);
     }
@@ -23,7 +26,10 @@ final class CachedEntity extends CachedRole implements EntityDataAccess {
     @Override
     public Object generateCacheKey(
             Object id, EntityPersister persister, SessionFactoryImplementor same, @Nullable String tenant) {
-        return new Key(id, persister, DefaultCacheKeysFactory.staticCreateEntityKey(id, persister, factory, tenant));
+        return new Key(
+                id,
+                persister,
+                id == null ? NO_ID : DefaultCacheKeysFactory.staticCreateEntityKey(id, persister, factory, tenant));
     }
 
     @Override

@@ -167,6 +167,9 @@ abstract class CachedRole implements CachedDomainDataAccess {
 
     @Override
     public void evict(Object key) {
+        if (((Key) key).id == null) {
+            return;
+        }
         region.invalidate(changes -> {
             changes.add(role, getCacheKeyId(key));
             addDependents(changes);

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 /** One execution of a cacheable query. It completes Hibernate's key, and replaces Hibernate's record of the rows by its own. */
 public final class CachedQuery {
     private static final String SUBJECT = "a query's result";
+    private static final int SHOWN_MAX = 300;
 
     /**
      * @param arguments as the driver would get them. Hibernate's key lacks those that a filter has from a resolver
@@ -67,12 +68,14 @@ public final class CachedQuery {
             ExecutionContext execution) {
         CacheServices services = context.services;
         Admission admission = services.admission();
-        if (!admission.admits(SUBJECT, admission.ofQuery(execution.getSession(), sql, execution.getQueryOptions()))) {
+        Refusal refusal = admission.ofQuery(execution.getSession(), sql, execution.getQueryOptions());
+        if (refusal != null) {
+            admission.admits(subjectOf(statement), refusal);
             return null;
         }
         List<?> arguments = argumentsOf(statement, bindings, execution);
         if (arguments == null) {
-            admission.admits(SUBJECT, Refusal.UNKNOWN_ARGUMENT);
+            admission.admits(subjectOf(statement), Refusal.UNKNOWN_ARGUMENT);
             return null;
         }
         boolean isNative = context.origin == Origin.NATIVE_QUERY;
@@ -83,6 +86,11 @@ public final class CachedQuery {
                 () -> isNative
                         ? tablesOfNative(tables, sql)
                         : services.dependents().tablesOf(tables, sql.names()));
+    }
+
+    private static String subjectOf(JdbcOperation statement) {
+        String sql = statement.getSqlString();
+        return "the query \"" + (sql.length() <= SHOWN_MAX ? sql : sql.substring(0, SHOWN_MAX) + "...") + "\"";
     }
 
     /** One that declares no table may read any. Hibernate may have declared those of its result unasked, so any word may be another one. */

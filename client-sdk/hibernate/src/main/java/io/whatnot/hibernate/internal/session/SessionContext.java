@@ -52,6 +52,7 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
     private Changes changes = new Changes();
     private Phase phase = Phase.NO_TRANSACTION;
     private boolean isObserving;
+    private boolean watchesClose;
     private @Nullable BooleanSupplier isOpen;
     private Admission.@Nullable Snapshot snapshot;
 
@@ -146,6 +147,7 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
     public void writes(Consumer<Changes> write) {
         write.accept(changes);
         if (phase == Phase.ACTIVE) {
+            watchClose();
             return;
         }
         Changes late = new Changes();
@@ -156,6 +158,30 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
             releases.add(services.cluster().beforeCommit(late));
         } else {
             services.cluster().hideWhile(late, isOpen());
+        }
+    }
+
+    /** Hibernate reports no end of a transaction whose session is closed, and some pools then commit it. */
+    private void watchClose() {
+        if (!watchesClose) {
+            watchesClose = true;
+            session.getEventListenerManager().addListener(new SessionEventListener() {
+                private static final long serialVersionUID = 1;
+
+                private boolean hasEnded;
+
+                @Override
+                public void end() {
+                    hasEnded = true;
+                }
+
+                @Override
+                public void jdbcConnectionReleaseEnd() {
+                    if (hasEnded && phase == Phase.ACTIVE) {
+                        afterCompletion(false, false);
+                    }
+                }
+            });
         }
     }
 

@@ -66,7 +66,13 @@ public final class StatementListener extends JdbcServicesImpl {
         return (statement, parameters, prepare, check, execution) -> {
             SessionContext context = SessionContext.ifCached(execution.getSession());
             if (context != null) {
-                noteWrite(context, statement.getAffectedTableNames(), Set.of());
+                // The application may have misspelled the tables of a native statement. Its class has moved between the
+                // versions.
+                boolean isNative = statement.getClass().getSimpleName().endsWith("Native");
+                noteWrite(
+                        context,
+                        statement.getAffectedTableNames(),
+                        isNative ? SqlText.of(statement.getSqlString()).names() : Set.of());
             }
             return StandardJdbcMutationExecutor.INSTANCE.execute(statement, parameters, prepare, check, execution);
         };
@@ -76,7 +82,9 @@ public final class StatementListener extends JdbcServicesImpl {
     private static void noteWrite(SessionContext context, @Nullable Set<String> tables, Set<String> words) {
         Dependents dependents = context.services.dependents();
         context.writes(changes -> {
-            if (tables == null || tables.isEmpty()) {
+            if (tables == null
+                    || tables.isEmpty()
+                    || tables.stream().anyMatch(name -> name == null || name.isBlank())) {
                 changes.addGroup(Hashes.EVERYTHING);
             } else {
                 dependents.addTables(dependents.tablesOf(tables, words), changes);
