@@ -14,11 +14,11 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.hibernate.Hibernate;
 import org.hibernate.query.MutationQuery;
 import org.hibernate.query.NativeQuery;
 import org.hibernate.query.SelectionQuery;
@@ -143,7 +143,8 @@ final class Queries {
                             sorted.stream().map(row -> scope.show(row, depth)).toList();
                     if (change != null) {
                         sorted.stream()
-                                .filter(Objects::nonNull)
+                                .filter(row -> asked.entity.isInstance(
+                                        Hibernate.unproxy(row))) // a native query may return other classes
                                 .forEach(row -> change.apply().accept(scope, row));
                     } else {
                         sorted.forEach(Queries::scribbleOn);

@@ -25,7 +25,7 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.mapping.RootClass;
 import org.hibernate.metamodel.MappingMetamodel;
 
-/** A database with the instances of a service: two with Whatnot's cache, or one without a cache. */
+/** A database with two instances of a service, with Whatnot's cache or without any. */
 final class Side implements AutoCloseable {
     static final String AFTERWARDS = "after the session: ";
 
@@ -35,7 +35,9 @@ final class Side implements AutoCloseable {
 
     Side(boolean hasCache, Variant variant, ClassLoader loader, List<Family> families) {
         this.cluster = hasCache ? new LocalCluster() : null;
-        for (int i = 0; i < (hasCache ? 2 : 1); i++) {
+        // Also two without a cache, because an instance of Hibernate keeps the lock mode of its first refresh for all
+        // later ones.
+        for (int i = 0; i < 2; i++) {
             Map<String, Object> settings = new HashMap<>(variant.settings());
             settings.put("hibernate.connection.datasource", database.pool);
             settings.put("hibernate.hbm2ddl.auto", i == 0 ? "create-only" : "none");
@@ -143,7 +145,7 @@ final class Side implements AutoCloseable {
 
     /** Returns what the application has seen. */
     List<String> run(Visit visit) {
-        SessionFactory factory = instances.get(visit.instance() % instances.size());
+        SessionFactory factory = instances.get(visit.instance());
         String outerUser = CurrentUser.NAME.get();
         CurrentUser.NAME.set(visit.user());
         List<String> seen = new ArrayList<>();
