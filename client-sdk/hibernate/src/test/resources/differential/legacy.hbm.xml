@@ -26,4 +26,11 @@
       <element type="string" column="words"/>
     </bag>
   </class>
+  <class name="Legacy$Leaflet" table="Leaflet">
+    <id name="id"/>
+    <property name="name"/>
+    <one-to-one name="next" class="Legacy$Drug">
+      <formula>id + 1</formula>
+    </one-to-one>
+  </class>
 </hibernate-mapping>

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.engine.spi.LoadQueryInfluencers;
@@ -41,6 +42,28 @@ final class CachedLoadsTest extends TwoInstances {
     @BeforeEach
     void awaitTheEndOfAllMarks() {
         cluster.pass(Duration.ZERO);
+    }
+
+    @Test
+    void anEmptyCollectionIsLoadedWithAnElementThatIsNotSavedYet() {
+        reader.inTransaction(session -> {
+            Model.Shelf empty = session.find(Model.Shelf.class, 2L);
+            Product unsaved = Product.of(9, empty);
+            empty.products.add(unsaved);
+
+            assertThat(empty.products.size()).isOne();
+            session.persist(unsaved);
+        });
+    }
+
+    @Test
+    void anEntityThatCollectionsLoadDespiteItsRestrictionIsNotStored() {
+        reader = start(readerClient, "hibernate.use_entity_where_clause_for_collections=false");
+        writer.inTransaction(session -> session.find(Model.Coupon.class, 1L).spent = 1);
+        reader.inTransaction(session -> Hibernate.initialize(session.find(Model.Basket.class, 1L).coupons));
+
+        assertThat(reader.<Object>fromTransaction(session -> session.find(Model.Coupon.class, 1L)))
+                .isNull();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.whatnot.hibernate.internal;
 
 import io.whatnot.hibernate.internal.region.NoTimestamps;
 import io.whatnot.hibernate.internal.session.LoadListener;
+import io.whatnot.hibernate.internal.session.QueuedChangesListener;
 import io.whatnot.hibernate.internal.session.ReadOnlyListener;
 import io.whatnot.hibernate.internal.session.RowListener;
 import io.whatnot.hibernate.internal.session.StatementListener;
@@ -77,6 +78,7 @@ public final class WhatnotBootstrap implements ServiceContributor, Integrator {
             cache.serve(metadata, factory);
             EventListenerRegistry events = factory.getServiceRegistry().requireService(EventListenerRegistry.class);
             LoadListener.addTo(events);
+            events.getEventListenerGroup(EventType.INIT_COLLECTION).prependListener(new QueuedChangesListener());
             events.getEventListenerGroup(EventType.POST_LOAD).prependListener(new ReadOnlyListener());
             factory.addObserver(new SessionFactoryObserver() {
                 private static final long serialVersionUID = 1;

@@ -77,8 +77,7 @@ public final class Admission {
         if (!factory.getSessionFactoryOptions().isSecondLevelCacheEnabled()) {
             return;
         }
-        MappingRules rules =
-                new MappingRules(mapping, factory.getSessionFactoryOptions().getDefaultBatchFetchSize());
+        MappingRules rules = new MappingRules(mapping, factory);
         for (org.hibernate.mapping.Collection collection : mapping.getCollectionBindings()) {
             if (collection.getCacheConcurrencyStrategy() != null) {
                 leaveOut(

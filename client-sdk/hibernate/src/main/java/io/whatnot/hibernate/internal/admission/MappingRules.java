@@ -13,6 +13,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.hibernate.binder.internal.TenantIdBinder;
 import org.hibernate.boot.Metadata;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.internal.util.config.ConfigurationHelper;
 import org.hibernate.mapping.BasicValue;
 import org.hibernate.mapping.Collection;
 import org.hibernate.mapping.Column;
@@ -60,9 +62,14 @@ final class MappingRules {
     private final Metadata mapping;
     private final int defaultBatchSize;
 
-    MappingRules(Metadata mapping, int defaultBatchSize) {
+    /** Hibernate 6 has a setting that lets collections load the entities which their restriction hides. */
+    private final boolean loadsHiddenElements;
+
+    MappingRules(Metadata mapping, SessionFactoryImplementor factory) {
         this.mapping = mapping;
-        this.defaultBatchSize = defaultBatchSize;
+        this.defaultBatchSize = factory.getSessionFactoryOptions().getDefaultBatchFetchSize();
+        this.loadsHiddenElements = !ConfigurationHelper.getBoolean(
+                "hibernate.use_entity_where_clause_for_collections", factory.getProperties(), true);
     }
 
     /** Covers the subclasses too, because they share the root's entries. */
@@ -95,6 +102,7 @@ final class MappingRules {
                                 .flatMap(value ->
                                         value instanceof ToOne reference ? ofTarget(reference, name) : Stream.empty()),
                         ofSql(root.getWhere(), name),
+                        when(loadsHiddenElements && root.getWhere() != null, Refusal.UNKNOWN_MAPPING, name),
                         root.getDiscriminator() == null
                                 ? Stream.<Finding>empty()
                                 : ofColumns(root.getDiscriminator(), name),
@@ -107,12 +115,7 @@ final class MappingRules {
         boolean isBatched =
                 target.isLazy() && (target.getBatchSize() < 0 ? defaultBatchSize : target.getBatchSize()) > 1;
         boolean mayBeMissing = reference instanceof ManyToOne many && many.isIgnoreNotFound();
-        if (reference instanceof OneToOne inverse
-                && inverse.getReferencedPropertyName() != null
-                && target.getReferencedProperty(inverse.getReferencedPropertyName())
-                                .getValue()
-                        instanceof ToOne owning
-                && !owning.isReferenceToPrimaryKey()) { // a hit would look for the id in that other column
+        if (reference instanceof OneToOne other && !isById(other, target)) {
             return when(true, Refusal.UNIQUE_KEY, owner);
         }
         if (reference instanceof OneToOne && target.getSuperclass() != null) {
@@ -128,6 +131,15 @@ final class MappingRules {
                         target.getSubclassClosure().stream().anyMatch(MappingRules::hasNegativeVersion),
                         Refusal.NEGATIVE_VERSION,
                         owner));
+    }
+
+    /** A hit finds the target of a one-to-one by the owner's id, whatever columns or formulas the mapping names. */
+    private static boolean isById(OneToOne reference, PersistentClass target) {
+        String inverse = reference.getReferencedPropertyName();
+        return !reference.hasFormula()
+                && (inverse == null
+                        || (target.getReferencedProperty(inverse).getValue() instanceof ToOne owning
+                                && owning.isReferenceToPrimaryKey()));
     }
 
     /** Hibernate too makes an instance, to learn the version of an unsaved one. */

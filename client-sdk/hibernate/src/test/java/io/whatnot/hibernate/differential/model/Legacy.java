@@ -27,4 +27,14 @@ public final class Legacy {
         String name;
         List<String> warnings = new ArrayList<>();
     }
+
+    /** Its one-to-one is to the drug with the next id. */
+    @NotStored
+    public static class Leaflet {
+        Long id;
+        String name;
+
+        @Derived
+        Drug next;
+    }
 }
