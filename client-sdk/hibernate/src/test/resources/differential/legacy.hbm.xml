@@ -33,4 +33,11 @@
       <formula>id + 1</formula>
     </one-to-one>
   </class>
+  <class name="Legacy$Dose" table="Dose">
+    <id name="id"/>
+    <property name="name"/>
+    <properties name="subject">
+      <many-to-one name="drug" class="Legacy$Drug" column="drug"/>
+    </properties>
+  </class>
 </hibernate-mapping>

@@ -59,7 +59,7 @@ record Family(String name, List<Class<?>> types) {
             filters             Visibility    Shop Offer
             restrictions        Visibility    Club Fellow Medal
             soft-deletes        Visibility    Blog Post
-            xml                 Legacy        Drug Patient Alias Leaflet
+            xml                 Legacy        Drug Patient Alias Leaflet Dose
             """;
 
     /** Then it depends on the hits which lazy neighbours get loaded, and when. The manual lists that as a difference. */

@@ -262,7 +262,10 @@ final class MappingRules {
             }
             return Stream.concat(
                     when(
-                            embedded.isDynamic() || embedded.isPolymorphic() || embedded.getAggregateColumn() != null,
+                            isGroupOfOwner(embedded)
+                                    || embedded.isDynamic()
+                                    || embedded.isPolymorphic()
+                                    || embedded.getAggregateColumn() != null,
                             Refusal.UNKNOWN_MAPPING,
                             place),
                     ofProperties(embedded.getProperties(), place, followsTargets));
@@ -282,6 +285,12 @@ final class MappingRules {
         }
         // An entry has nothing of these two. Hibernate loads them when it needs them.
         return when(!(value instanceof OneToOne || value instanceof Collection), Refusal.UNKNOWN_MAPPING, place);
+    }
+
+    /** The element {@code properties} of an XML mapping. A hit can leave its attributes empty. */
+    private static boolean isGroupOfOwner(Component component) {
+        return component.isEmbedded()
+                && !component.equals(component.getOwner().getRootClass().getIdentifierMapper());
     }
 
     private static Stream<Finding> ofBasic(BasicValue value, String place) {

@@ -28,6 +28,14 @@ public final class Legacy {
         List<String> warnings = new ArrayList<>();
     }
 
+    /** Its mapping has a group of attributes. */
+    @NotStored
+    public static class Dose {
+        Long id;
+        String name;
+        Drug drug;
+    }
+
     /** Its one-to-one is to the drug with the next id. */
     @NotStored
     public static class Leaflet {
