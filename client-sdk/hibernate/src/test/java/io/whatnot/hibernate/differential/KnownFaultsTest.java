@@ -15,6 +15,8 @@ import io.whatnot.hibernate.differential.model.Associations.Topic;
 import io.whatnot.hibernate.differential.model.Hierarchies.Badge;
 import io.whatnot.hibernate.differential.model.Hierarchies.Driver;
 import io.whatnot.hibernate.differential.model.Identifiers.ByText;
+import io.whatnot.hibernate.differential.model.Plurals.Book;
+import io.whatnot.hibernate.differential.model.Plurals.Chapter;
 import io.whatnot.hibernate.differential.model.Plurals.Poem;
 import io.whatnot.hibernate.differential.model.Values.Constant;
 import io.whatnot.hibernate.differential.model.Values.Mutables;
@@ -63,7 +65,7 @@ final class KnownFaultsTest {
                 Variant.DEFAULTS,
                 family -> family.name()
                         .matches(
-                                "scalars|mutable-values|shared-id|arrays|resolved-filter|tenants|restrictions|on-delete|text-ids|uncached-joined"));
+                                "scalars|mutable-values|shared-id|arrays|resolved-filter|tenants|restrictions|on-delete|text-ids|uncached-joined|joined-fetch"));
     }
 
     @AfterAll
@@ -144,6 +146,20 @@ final class KnownFaultsTest {
         read(session -> Arrays.asList(session.find(Fellow.class, 1L), session.find(Fellow.class, 2L)));
 
         assertNoDifference("restrictions");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aJoinOvertakesTheRowOfANativeQueryAsWithoutTheCache(boolean isStream) {
+        persist(Book.class, "id", 1L);
+        write(session -> session.persist(create(Chapter.class, "id", 1L, "book", session.find(Book.class, 1L))));
+        read(session -> {
+            SelectionQuery<Chapter> query =
+                    session.createNativeQuery("select id, book_id, 'old' as name from Chapter", Chapter.class);
+            return isStream ? query.stream().toList() : query.list();
+        });
+
+        assertNoDifference("joined-fetch");
     }
 
     @Test

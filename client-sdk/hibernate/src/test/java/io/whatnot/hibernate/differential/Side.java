@@ -164,7 +164,11 @@ final class Side implements AutoCloseable {
                 results.clear();
             } finally {
                 if (session.getTransaction().isActive()) {
-                    session.getTransaction().rollback();
+                    seen.add(attempt(
+                            () -> { // the pool closes a connection after some errors
+                                session.getTransaction().rollback();
+                                return "rolled back";
+                            }));
                 }
             }
         }

@@ -220,13 +220,13 @@ public final class Admission {
      * @param asked the class that the session wants
      */
     public boolean fits(
-            Origin origin,
+            boolean isInNativeQuery,
             SharedSessionContractImplementor session,
             EntityPersister asked,
             Object id,
             CacheEntry entry) {
         if (!asked.isSubclassEntityName(entry.getSubclass())
-                || (origin == Origin.NATIVE_QUERY && withEagerParts.contains(asked.getRootEntityName()))) {
+                || (isInNativeQuery && withEagerParts.contains(asked.getRootEntityName()))) {
             return false;
         }
         PersistenceContext entities = session.getPersistenceContextInternal();

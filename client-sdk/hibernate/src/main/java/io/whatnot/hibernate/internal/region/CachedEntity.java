@@ -48,7 +48,8 @@ final class CachedEntity extends CachedRole implements EntityDataAccess {
     boolean fits(SharedSessionContractImplementor session, Key key, Object value) {
         SessionContext context = SessionContext.of(session);
         return (context.isLoading(key.id()) || admission.callerCanUseHits())
-                && admission.fits(context.origin(), session, key.entity(), key.id(), (CacheEntry) value);
+                && admission.fits(
+                        context.mayBeReadingNativeRows(), session, key.entity(), key.id(), (CacheEntry) value);
     }
 
     @Override

@@ -39,6 +39,9 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
     /** Whether the session had no connection before its outermost running statement. */
     boolean hasFreshConnection;
 
+    /** Whether it has opened a stream of a native query, whose rows it may read at any later time. */
+    boolean hasNativeStream;
+
     /** That of a load by id which has not asked the cache yet. */
     @Nullable
     Object loadingId;
@@ -82,6 +85,10 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
 
     public Origin origin() {
         return origin;
+    }
+
+    public boolean mayBeReadingNativeRows() {
+        return origin == Origin.NATIVE_QUERY || hasNativeStream;
     }
 
     /** Whether a load by this id is asking the cache. */

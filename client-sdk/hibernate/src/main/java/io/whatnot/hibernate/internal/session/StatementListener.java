@@ -113,6 +113,7 @@ public final class StatementListener extends JdbcServicesImpl {
                     .getLogicalConnection()
                     .isPhysicallyConnected();
         }
+        context.hasNativeStream |= execution.isScrollResult() && isNative(statement);
         try {
             context.origin = originOf(statement, execution);
             context.query = null;
@@ -128,14 +129,18 @@ public final class StatementListener extends JdbcServicesImpl {
     private static Origin originOf(JdbcOperation statement, ExecutionContext execution) {
         if (execution.isScrollResult()) {
             return Origin.UNSEEN;
-        } else if (!(Getters.ifPresent(statement, "getJdbcValuesMappingProducer")
-                instanceof JdbcValuesMappingProducerStandard)) {
+        } else if (isNative(statement)) {
             return Origin.NATIVE_QUERY;
         } else if (!execution.hasQueryExecutionToBeAddedToStatistics()) {
             return Origin.LOADER;
         }
         AppliedGraph graph = execution.getQueryOptions().getAppliedGraph();
         return graph == null || graph.getGraph() == null ? Origin.QUERY : Origin.QUERY_WITH_GRAPH;
+    }
+
+    private static boolean isNative(JdbcOperation select) {
+        return !(Getters.ifPresent(select, "getJdbcValuesMappingProducer")
+                instanceof JdbcValuesMappingProducerStandard);
     }
 
     private static @Nullable Object query(
