@@ -213,7 +213,7 @@ final class CachingSimulator {
     private void commitSlowly(CachingClient client, SplittableRandom dice) {
         boolean losesMemory = dice.nextBoolean();
         int seconds = losesMemory ? 15 : 65;
-        client.markedCache.commitAfter(seconds * 1_000 * MILLI, dice);
+        client.markedCache.commitAfter(seconds * 1_000L * MILLI, dice);
         readMarkedFor(1, dice);
         if (losesMemory) {
             loseMemory(dice);
@@ -224,7 +224,7 @@ final class CachingSimulator {
     private void writeUnattended(CachingClient client, SplittableRandom dice) {
         int fault = dice.nextInt(3);
         int seconds = fault == 0 ? 15 : 65;
-        client.markedCache.writeUnattended(seconds * 1_000 * MILLI, fault == 1, dice);
+        client.markedCache.writeUnattended(seconds * 1_000L * MILLI, fault == 1, dice);
         readMarkedFor(1, dice);
         if (fault == 0) {
             loseMemory(dice);

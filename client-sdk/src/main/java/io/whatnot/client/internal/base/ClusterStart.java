@@ -35,6 +35,8 @@ public final class ClusterStart {
     }
 
     /**
+     * Lets first requests wait for the own node's start.
+     *
      * @param foundingMillis what the start is known to need before the node has looked
      * @param waitMillis the rest of the node's present wait; 0 if it is unknown. It must not block
      */

@@ -12,6 +12,8 @@ public sealed interface Decision {
     record Proceed(boolean isAfterFence, LeaseHolders holders) implements Decision {}
 
     /**
+     * The instance may neither found nor take over yet.
+     *
      * @param reason for people: whom it waits for, and what an operator can do
      * @param millis when this reason ends by itself; empty if that is unknown
      */
