@@ -7,7 +7,10 @@ import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Secret;
 import io.whatnot.core.platform.Platform;
+import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.CurrentSecret;
+import io.whatnot.core.wire.FrameListener;
+import io.whatnot.core.wire.FrameStream;
 import io.whatnot.core.wire.Leftovers;
 import io.whatnot.node.config.InstanceSettings;
 import io.whatnot.node.members.elastic.Instance;
@@ -15,6 +18,8 @@ import io.whatnot.node.members.elastic.seat.TemporaryFolder;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +64,16 @@ final class EmbeddedInstance implements ElasticNode {
     @Override
     public Engine engine() {
         return nodes.node().engine();
+    }
+
+    @Override
+    public Optional<FrameStream<V1.ControlFrame>> control(FrameListener<V1.ControlReply> listener, Executor loop) {
+        return nodes.node().localPort().control(listener, loop);
+    }
+
+    @Override
+    public Optional<FrameStream<V1.WatchFrame>> watch(FrameListener<V1.WatchReply> listener, Executor loop) {
+        return nodes.node().localPort().watch(listener, loop);
     }
 
     @Override

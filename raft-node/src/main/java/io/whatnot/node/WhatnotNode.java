@@ -11,9 +11,11 @@ import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.wire.CurrentSecret;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.GrpcWire;
+import io.whatnot.core.wire.Peer;
 import io.whatnot.core.wire.SharedThreads;
 import io.whatnot.core.wire.TlsFiles;
 import io.whatnot.node.access.AccessControl;
+import io.whatnot.node.access.Gatekeeper;
 import io.whatnot.node.access.NodeHosts;
 import io.whatnot.node.access.RememberedUsers;
 import io.whatnot.node.config.NodeConfig;
@@ -31,6 +33,7 @@ import io.whatnot.node.port.etcd.EtcdMethods;
 import io.whatnot.node.port.etcd.server.EtcdPort;
 import io.whatnot.node.port.http.AdminServer;
 import io.whatnot.node.port.rpc.ClientServer;
+import io.whatnot.node.port.rpc.LocalPort;
 import io.whatnot.node.raft.NodeLog;
 import io.whatnot.node.raft.base.FatalError;
 import io.whatnot.node.raft.base.RaftMember;
@@ -41,6 +44,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -75,6 +79,7 @@ public final class WhatnotNode implements AutoCloseable {
     private final Engine engine;
     private final AccessControl access;
     private final ClientServer server;
+    private final LocalPort localPort;
     private final @Nullable AdminServer http;
     private final NodeTransport transport;
     private final NodeHosts hosts;
@@ -139,11 +144,26 @@ public final class WhatnotNode implements AutoCloseable {
             this.hosts = hosts(instance != null);
             this.server = server(transport, hosts, instance);
             opened.push(server::close);
+            this.localPort = new LocalPort(engine, log.loop(), this::ownClient);
             this.http = http(transport, hosts);
         } catch (IOException | RuntimeException | Error e) {
             opened.forEach(Runnable::run);
             throw e;
         }
+    }
+
+    /** Certificates from files name their own users, and a port without TLS must refuse the client if access control is on. */
+    private Optional<Peer> ownClient() {
+        Gatekeeper gatekeeper = access.gatekeeper();
+        if (config.secret() != null) {
+            return Optional.of(gatekeeper.holderOfSecret());
+        }
+        return config.tls() == null && !gatekeeper.isOn() ? Optional.of(Peer.HERE) : Optional.empty();
+    }
+
+    /** For the client of an elastic instance. */
+    LocalPort localPort() {
+        return localPort;
     }
 
     private ClientServer server(NodeTransport transport, NodeHosts hosts, Seat.@Nullable Owner instance)
@@ -480,6 +500,7 @@ public final class WhatnotNode implements AutoCloseable {
             port.close();
         }
         engine.close();
+        localPort.close();
         server.close();
         if (http != null) {
             http.close();

@@ -47,6 +47,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -244,7 +245,12 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
         ClientOptions options = options(list, onRecovered);
         return start(
                 ClassPath.Need.NETWORK,
-                () -> connect(new NettyChannels(checkedTls(), cluster, false), options, namespace -> {}, () -> {}));
+                () -> connect(
+                        new NettyChannels(checkedTls(), cluster, false),
+                        UnaryOperator.identity(),
+                        options,
+                        namespace -> {},
+                        () -> {}));
     }
 
     private static NamespaceManager start(ClassPath.Need need, Supplier<ClientManager> start) {
@@ -260,8 +266,12 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     }
 
     private ClientManager connect(
-            NettyChannels channels, ClientOptions options, Consumer<String> onNamespace, Runnable release) {
-        return build(options, channels.wire(tokens()), onNamespace, () -> {
+            NettyChannels channels,
+            UnaryOperator<Wire> around,
+            ClientOptions options,
+            Consumer<String> onNamespace,
+            Runnable release) {
+        return build(options, around.apply(channels.wire(tokens())), onNamespace, () -> {
             channels.close();
             release.run();
         });
@@ -321,7 +331,12 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
         NettyChannels channels =
                 secret != null ? new NettyChannels(secret) : new NettyChannels(checkedTls(), cluster, node.isElastic());
         channels.useInsideNode();
-        ClientManager manager = connect(channels, options, onNamespace, release);
+        ClientManager manager = connect(
+                channels,
+                sockets -> credentials == null ? node.shortcut(sockets, channels.loop(), tls) : sockets,
+                options,
+                onNamespace,
+                release);
         if (node.isElastic()) {
             manager.followOwnInstance(node.foundingMillis(), node::waitMillis, node::waitsFor, node::status);
         }

@@ -1,6 +1,11 @@
 package io.whatnot.core.embedded;
 
 import io.whatnot.core.model.Secret;
+import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.wire.FrameListener;
+import io.whatnot.core.wire.FrameStream;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -14,6 +19,17 @@ public interface ElasticNode extends EmbeddedNode {
      * {@link #close} leaves first.
      */
     void leave();
+
+    /**
+     * Opens a control stream without a socket, with the rights of a client that has this instance's secret and no credentials of its own.
+     * Returns empty if only a connection can tell those rights. Does not block.
+     *
+     * @param loop runs the listener
+     */
+    Optional<FrameStream<V1.ControlFrame>> control(FrameListener<V1.ControlReply> listener, Executor loop);
+
+    /** The same for a watch stream. */
+    Optional<FrameStream<V1.WatchFrame>> watch(FrameListener<V1.WatchReply> listener, Executor loop);
 
     /** Why this instance has no cluster now, and what an operator can do; empty if it has one. Does not block. */
     String waitsFor();

@@ -18,9 +18,36 @@ public final class CurrentSecret {
     private final AdvancedTlsX509KeyManager identity = new AdvancedTlsX509KeyManager();
     private volatile List<X509Certificate> accepted = List.of();
 
+    private volatile boolean isProvisional;
+
     public CurrentSecret(ClusterSecret first) {
         this.first = first;
         replace(first);
+    }
+
+    /** Begins with a secret that no other process has. */
+    public static CurrentSecret provisional(ClusterSecret own) {
+        CurrentSecret secret = new CurrentSecret(own);
+        secret.isProvisional = true;
+        return secret;
+    }
+
+    /** Whether these are the credentials of a provisional secret that is not replaced yet, so that all peers must fail. */
+    public static boolean isProvisional(ServerCredentials credentials) {
+        return credentials instanceof TlsServerCredentials tls
+                && tls.getTrustManagers() != null
+                && tls.getTrustManagers().get(0) instanceof Trust trust
+                && trust.isProvisional();
+    }
+
+    private final class Trust extends SecretTrust {
+        Trust() {
+            super(first.cluster(), () -> accepted);
+        }
+
+        boolean isProvisional() {
+            return isProvisional;
+        }
     }
 
     /** Open connections stay. The first secret is still accepted, because the process may be connecting to itself. */
@@ -29,13 +56,14 @@ public final class CurrentSecret {
                 .distinct()
                 .toList();
         next.showBy(identity);
+        isProvisional = false;
     }
 
     /** The credentials of both ports of a node. They refuse a peer without the secret. */
     public ServerCredentials forPeers() {
         return TlsServerCredentials.newBuilder()
                 .keyManager(identity)
-                .trustManager(new SecretTrust(first.cluster(), () -> accepted))
+                .trustManager(new Trust())
                 .clientAuth(TlsServerCredentials.ClientAuth.REQUIRE)
                 .build();
     }
@@ -44,7 +72,7 @@ public final class CurrentSecret {
     public ChannelCredentials toNodes() {
         return TlsChannelCredentials.newBuilder()
                 .keyManager(identity)
-                .trustManager(new SecretTrust(first.cluster(), () -> accepted))
+                .trustManager(new Trust())
                 .build();
     }
 }

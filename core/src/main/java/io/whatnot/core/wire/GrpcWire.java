@@ -1,5 +1,6 @@
 package io.whatnot.core.wire;
 
+import io.grpc.CallOptions;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
@@ -155,6 +156,14 @@ public final class GrpcWire implements Wire {
         Leftovers.runWithoutThreadLocals(
                 () -> Context.ROOT.run(() -> stub.found(V1.FoundRequest.getDefaultInstance(), observer)));
         return reply;
+    }
+
+    @Override
+    public void keepConnection(String endpoint) {
+        Probe.send(
+                channel(endpoint),
+                CallOptions.DEFAULT.withDeadlineAfter(NodeChannel.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS),
+                outcome -> {});
     }
 
     @Override

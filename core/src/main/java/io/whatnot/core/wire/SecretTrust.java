@@ -18,7 +18,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * Accepts exactly the certificates of a {@link ClusterSecret}, from any host. They name the cluster, and the handshake
  * proves that the peer has the key.
  */
-final class SecretTrust extends X509ExtendedTrustManager {
+class SecretTrust extends X509ExtendedTrustManager {
     private static final int FINGERPRINT_BYTES = 4;
 
     private final String cluster;

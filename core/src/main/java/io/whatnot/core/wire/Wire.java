@@ -20,6 +20,9 @@ public interface Wire extends AutoCloseable {
         return CompletableFuture.failedFuture(Status.UNIMPLEMENTED.asException());
     }
 
+    /** Connects to a node ahead of the need, or keeps that connection for another minute. Does not block. */
+    default void keepConnection(String endpoint) {}
+
     /**
      * Makes later streams to the node use a new connection, because the present one may be dead without either side
      * knowing. Open streams stay on the old connection, which closes when they have ended. Does not block.

@@ -1,6 +1,5 @@
 package io.whatnot.node.access;
 
-import io.whatnot.core.wire.ClusterSecret;
 import io.whatnot.core.wire.Origin;
 import io.whatnot.core.wire.Peer;
 import io.whatnot.core.wire.TlsFiles;
@@ -62,7 +61,7 @@ public final class Authenticator {
             return Peer.at(origin);
         }
         if (origin == Origin.SECRET) {
-            return new Peer(origin, gatekeeper.isOn() ? ClusterSecret.USER : "", true, Peer.FOR_GOOD, 0);
+            return gatekeeper.holderOfSecret();
         }
         boolean isNode = TlsFiles.isNode(certificate, cluster);
         return new Peer(origin, isNode ? "" : commonName(certificate), isNode, Peer.FOR_GOOD, 0);

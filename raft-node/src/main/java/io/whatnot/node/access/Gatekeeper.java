@@ -8,6 +8,9 @@ import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.state.State;
 import io.whatnot.core.state.access.Access;
+import io.whatnot.core.wire.ClusterSecret;
+import io.whatnot.core.wire.Origin;
+import io.whatnot.core.wire.Peer;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -63,6 +66,11 @@ public final class Gatekeeper {
     /** Whether callers must authenticate: true if this node's settings or the cluster enable access control. */
     public boolean isOn() {
         return isRequired || engine.lastKnownState().access().isOn();
+    }
+
+    /** A caller that has shown the cluster's secret, and no token. */
+    public Peer holderOfSecret() {
+        return new Peer(Origin.SECRET, isOn() ? ClusterSecret.USER : "", true, Peer.FOR_GOOD, 0);
     }
 
     /** Whether each caller with a certificate has the cluster's secret. */

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -148,11 +149,16 @@ public final class BoundedListener implements AutoCloseable {
      * @param tls null for plain text
      */
     public ServerBootstrap bootstrap(@Nullable SslContext tls) {
-        return new ServerBootstrap().channelFactory(receiving(tls, false)).group(loops, Reception.keepingLoops());
+        return new ServerBootstrap()
+                .channelFactory(receiving(tls, false, () -> false))
+                .group(loops, Reception.keepingLoops());
     }
 
-    ChannelFactory<ServerChannel> receiving(@Nullable SslContext tls, boolean speaksPlain) {
-        Reception reception = new Reception(whose, tls, loops, placement, speaksPlain);
+    /** @param lacksSecret whether the node has yet to learn its secret, so that failed handshakes need no word */
+    ChannelFactory<ServerChannel> receiving(
+            @Nullable SslContext tls, boolean speaksPlain, BooleanSupplier lacksSecret) {
+        Reception reception =
+                new Reception(new FailedHandshakes(whose, lacksSecret), tls, loops, placement, speaksPlain);
         return () -> serverChannel(reception::receive);
     }
 

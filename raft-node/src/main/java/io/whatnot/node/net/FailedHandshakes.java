@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,10 +54,12 @@ final class FailedHandshakes {
             + ClusterSecret.VARIABLE + "; otherwise check their settings for TLS";
 
     private final String whose;
+    private final BooleanSupplier lacksSecret;
     private final AtomicLong warnNanos = new AtomicLong(System.nanoTime() - WARN_NANOS);
 
-    FailedHandshakes(String whose) {
+    FailedHandshakes(String whose, BooleanSupplier lacksSecret) {
         this.whose = whose;
+        this.lacksSecret = lacksSecret;
     }
 
     /** Watches a connection that has not read anything yet. */
@@ -93,10 +96,7 @@ final class FailedHandshakes {
                             + " is none, set the peer's clock");
         } else if (telling instanceof CertificateException
                 || REFUSAL.matcher(text).find()) {
-            warn(
-                    host,
-                    "one side does not accept the certificate of the other (" + text + ")" + ADVICE
-                            + ". With Peers.jdbc this is harmless at the start, until the instance has read the secret");
+            warn(host, "one side does not accept the certificate of the other (" + text + ")" + ADVICE);
         }
     }
 
@@ -122,7 +122,7 @@ final class FailedHandshakes {
                 refuse(context, tls != null);
                 return;
             }
-            if (tls != null) {
+            if (tls != null && !lacksSecret.getAsBoolean()) {
                 tls.handshakeFuture().addListener(handshake -> {
                     if (!handshake.isSuccess()) {
                         warnIfRefused(host, handshake.cause());

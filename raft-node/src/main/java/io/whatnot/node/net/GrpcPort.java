@@ -18,6 +18,7 @@ import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.whatnot.core.wire.CurrentSecret;
 import io.whatnot.core.wire.plain.Allocators;
 import io.whatnot.core.wire.plain.PlainConnection;
 import io.whatnot.core.wire.plain.PlainServer;
@@ -48,7 +49,8 @@ public final class GrpcPort {
             throws IOException {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address);
         Allocators.configure(builder::withChildOption);
-        return builder.channelFactory(listener.receiving(tls(credentials), true))
+        return builder.channelFactory(
+                        listener.receiving(tls(credentials), true, () -> CurrentSecret.isProvisional(credentials)))
                 .bossEventLoopGroup(listener.loops())
                 .workerEventLoopGroup(Reception.keepingLoops())
                 // The pings do its job. Setting it logs a warning if gRPC's greeting has found the connection closed.

@@ -47,12 +47,17 @@ final class Reception {
     private final FailedHandshakes handshakes;
 
     /** @param tls null for plain text */
-    Reception(String whose, @Nullable SslContext tls, EventLoopGroup loops, Placement placement, boolean speaksPlain) {
+    Reception(
+            FailedHandshakes handshakes,
+            @Nullable SslContext tls,
+            EventLoopGroup loops,
+            Placement placement,
+            boolean speaksPlain) {
         this.tls = tls;
         this.loops = loops;
         this.placement = placement;
         this.speaksPlain = speaksPlain;
-        this.handshakes = new FailedHandshakes(whose);
+        this.handshakes = handshakes;
     }
 
     /** The group for a server's connections, which have their loops already. It never starts a thread. */

@@ -276,6 +276,16 @@ public final class ClusterView {
         return isOwnInstance(endpoint) && (!onlyShowsTheWay(node(endpoint)) || good().isEmpty());
     }
 
+    /** The other members, if the own instance is one. */
+    List<String> fellowMembers() {
+        return ownInstance == null || !node(ownInstance).isMember()
+                ? List.of()
+                : nodes.values().stream()
+                        .filter(node -> node.isMember() && !isOwnInstance(node.endpoint))
+                        .map(node -> node.endpoint)
+                        .toList();
+    }
+
     boolean hasOwnInstance() {
         return ownInstance != null;
     }

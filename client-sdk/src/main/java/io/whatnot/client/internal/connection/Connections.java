@@ -36,6 +36,12 @@ final class Connections {
     /** Log a warning after no node was reachable for this long, because callers notice only when they time out. */
     private static final long UNREACHED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** A node closes a connection after a minute without a call. */
+    private static final long STANDBY_MILLIS = 20_000;
+
+    /** Connections to new members can wait until the first requests are done. */
+    private static final long FIRST_STANDBY_MILLIS = 1_000;
+
     /** What the sender of calls must know. */
     interface Listener {
         /** Calls may now be sent on {@link #open}. */
@@ -77,6 +83,7 @@ final class Connections {
     private final RestartableTimer nextAttempt;
     private final RestartableTimer nextTryOfLeader;
     private final RestartableTimer nextLook;
+    private final RestartableTimer nextStandby;
 
     private @Nullable ControlConnection current;
     private @Nullable Candidate candidate;
@@ -99,6 +106,7 @@ final class Connections {
         this.nextAttempt = context.timer(this::attempt);
         this.nextTryOfLeader = context.timer(this::goToLeader);
         this.nextLook = context.timer(this::look);
+        this.nextStandby = context.timer(this::standBy);
     }
 
     /** Returns the connection for calls; null while none is open. */
@@ -165,6 +173,15 @@ final class Connections {
             nextLook.start(LOOK_MILLIS);
         } else if (current != null && !current.calls.isEmpty()) {
             nextLook.start(IDLE_LOOK_MILLIS);
+        }
+    }
+
+    /** Any member can be the next leader. Only the clients of members do this, so that connections don't grow with the instances. */
+    private void standBy() {
+        List<String> members = view.fellowMembers();
+        if (current != null && !members.isEmpty()) {
+            context.lock().later(() -> members.forEach(wire::keepConnection));
+            nextStandby.start(STANDBY_MILLIS);
         }
     }
 
@@ -238,6 +255,9 @@ final class Connections {
         String endpoint = leader.getEndpoint();
         view.leaderIs(endpoint.isEmpty() ? null : endpoint);
         view.membersAre(leader.getMembersList());
+        if (view.hasOwnInstance()) {
+            nextStandby.start(FIRST_STANDBY_MILLIS);
+        }
         from.leader = leader.getHere() ? from.endpoint : endpoint;
         if (!endpoint.isEmpty()) {
             leaderlessSinceNanos = OptionalLong.empty();
@@ -343,7 +363,7 @@ final class Connections {
 
     /** Closes all connections. The caller must not call {@link #need} afterwards. */
     void close() {
-        List.of(nextAttempt, nextTryOfLeader, nextLook).forEach(RestartableTimer::stop);
+        List.of(nextAttempt, nextTryOfLeader, nextLook, nextStandby).forEach(RestartableTimer::stop);
         if (candidate != null) {
             candidate.connection.close();
         }

@@ -28,7 +28,7 @@ record DatabaseStart(ElasticNode node, JdbcDirectory directory) {
         if (ElasticSettings.saysNothingOfTls(settings)) {
             ClusterSecret own = ClusterSecret.create(cluster);
             settings.put(ElasticSettings.SECRET, own.text());
-            secret = new CurrentSecret(own);
+            secret = CurrentSecret.provisional(own);
         }
         for (int attempt = 1; ; attempt++) {
             JdbcDirectory directory = peers.open(

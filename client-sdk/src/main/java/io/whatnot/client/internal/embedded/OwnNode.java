@@ -1,10 +1,12 @@
 package io.whatnot.client.internal.embedded;
 
 import io.whatnot.client.Peers;
+import io.whatnot.client.Tls;
 import io.whatnot.client.internal.peers.JdbcContext;
 import io.whatnot.client.internal.peers.JdbcDirectory;
 import io.whatnot.client.internal.peers.JdbcPeers;
 import io.whatnot.client.internal.wire.InProcessWire;
+import io.whatnot.client.internal.wire.OwnInstanceWire;
 import io.whatnot.core.embedded.ElasticNode;
 import io.whatnot.core.embedded.ElasticNode.Condition;
 import io.whatnot.core.embedded.EmbeddedNode;
@@ -19,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -37,6 +40,7 @@ public final class OwnNode implements AutoCloseable {
     private final EmbeddedNode node;
     private final @Nullable JdbcDirectory directory;
     private final List<String> seeds;
+    private final @Nullable String secretText;
     private final CompletableFuture<Void> closing = new CompletableFuture<>();
     private final CompletableFuture<Void> closed;
     private final long foundingMillis;
@@ -95,6 +99,7 @@ public final class OwnNode implements AutoCloseable {
             throw new UncheckedIOException("the node can't start: " + e.getMessage(), e);
         }
         this.seeds = plan.seeds();
+        this.secretText = plan.settings().get(ElasticSettings.SECRET);
         this.closed = closing.thenRun(this::stop);
         failed.thenRunAsync(this::close, task -> threads.apply(task).start());
         if (node instanceof ElasticNode elastic) {
@@ -201,6 +206,19 @@ public final class OwnNode implements AutoCloseable {
     /** What the node knows of its cluster now. Does not block. */
     public V1.StatusReply status() {
         return node.engine().status().build();
+    }
+
+    /**
+     * Returns a wire that reaches an elastic node without a socket, if its client has nothing else to show than the node's secret.
+     *
+     * @param loop the event loop of the sockets
+     */
+    public Wire shortcut(Wire sockets, Executor loop, @Nullable Tls tls) {
+        boolean showsOnlyTheSecret =
+                tls == null ? secretText == null : secretText != null && secretText.equals(tls.secret());
+        return node instanceof ElasticNode elastic && showsOnlyTheSecret
+                ? new OwnInstanceWire(elastic, loop, sockets)
+                : sockets;
     }
 
     /** Returns an in-process wire to the node. Not for an elastic node, which replaces its engine. */

@@ -136,6 +136,11 @@ public final class NettyChannels implements AutoCloseable {
                 .build();
     }
 
+    /** Its only event loop after {@link #useInsideNode}. */
+    public Executor loop() {
+        return loops.next();
+    }
+
     /** The event loop that the current thread belongs to; null if it belongs to none. */
     public static @Nullable Executor callingLoop() {
         return ThreadExecutorMap.currentExecutor();

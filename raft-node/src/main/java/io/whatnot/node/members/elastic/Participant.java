@@ -1,5 +1,6 @@
 package io.whatnot.node.members.elastic;
 
+import com.google.common.collect.Sets;
 import io.whatnot.core.engine.base.ReplicatedLog.SessionKey;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Secret;
@@ -25,12 +26,14 @@ import io.whatnot.node.members.elastic.search.Seeker;
 import io.whatnot.node.members.elastic.seat.Host;
 import io.whatnot.node.members.elastic.seat.InstanceCalls;
 import io.whatnot.node.members.elastic.seat.MemberId;
+import io.whatnot.node.members.elastic.seat.Membership;
 import io.whatnot.node.members.elastic.seat.Seat;
 import io.whatnot.node.members.elastic.takeover.Takeover;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -116,7 +119,10 @@ final class Participant {
                     vitals.heard(answer);
                     probe.heard(answer);
                 },
-                vitals::publish);
+                () -> {
+                    vitals.publish();
+                    keepConnections();
+                });
     }
 
     /**
@@ -201,6 +207,19 @@ final class Participant {
                             + " terminationGracePeriodSeconds, less the time of a preStop hook",
                     ReadableDuration.of(grace),
                     ReadableDuration.ofMillis(hasOwnLeaveTime ? leaveMillis : LeaveTime.USUAL_MILLIS));
+        }
+    }
+
+    /** A change of the leader then waits for no handshake. Only voters do this, so the instances beyond them add no connections. */
+    private void keepConnections() {
+        Membership membership = self.status().membership();
+        if (self.replica() == Report.Replica.RUNNING
+                && !self.isLeaving()
+                && membership.voters().contains(self.id())) {
+            for (MemberId voter : Sets.difference(membership.voters(), Set.of(self.id()))) {
+                self.seat().keepConnections(voter);
+                calls.keepConnection(voter.endpoint());
+            }
         }
     }
 

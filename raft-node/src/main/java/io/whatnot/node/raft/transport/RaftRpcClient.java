@@ -51,6 +51,23 @@ public final class RaftRpcClient implements RpcClient {
         this.options = options;
     }
 
+    /** Opens the stream for ordinary requests to a node ahead of the need, or keeps it from being closed as idle. */
+    public void keepConnection(Endpoint endpoint) {
+        keep(endpoint, RaftStream.LOG_LANE);
+    }
+
+    /** The same for votes and heartbeats. */
+    public void keepConnectionForVotes(Endpoint endpoint) {
+        keep(endpoint, RaftStream.VOTE_LANE);
+    }
+
+    private void keep(Endpoint endpoint, String lane) {
+        RaftNodeOptions mine = options;
+        if (mine != null && !stopped) {
+            streams.to(mine.redirect(SnapshotSources.endpoint(endpoint)), lane, mine);
+        }
+    }
+
     /** Runs short tasks on an event loop, until this client is shut down. */
     public Scheduler timers() {
         return loops;

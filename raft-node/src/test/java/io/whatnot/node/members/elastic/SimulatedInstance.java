@@ -211,6 +211,11 @@ final class SimulatedInstance implements Host, InstanceCalls, Platform, Schedule
     }
 
     @Override
+    public void keepConnection(String to) {
+        world.connections.add(endpoint + " " + to);
+    }
+
+    @Override
     public void answerWith(Function<InstanceRequest, CompletableFuture<InstanceResponse>> answering) {
         handler = answering;
     }

@@ -150,6 +150,9 @@ final class SimulatedSeat implements Seat {
     }
 
     @Override
+    public void keepConnections(MemberId member) {}
+
+    @Override
     public boolean hasData() {
         return world.hasElements;
     }

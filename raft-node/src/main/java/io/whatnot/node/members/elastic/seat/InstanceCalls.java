@@ -13,6 +13,9 @@ public interface InstanceCalls {
      */
     CompletableFuture<InstanceResponse> call(String endpoint, InstanceRequest request, long timeoutMillis);
 
+    /** Connects to an instance ahead of the need, or keeps that connection for half a minute. */
+    void keepConnection(String endpoint);
+
     /** Sets the handler of the other instances' requests. It must not block. */
     void answerWith(Function<InstanceRequest, CompletableFuture<InstanceResponse>> handler);
 

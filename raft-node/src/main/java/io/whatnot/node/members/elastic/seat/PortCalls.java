@@ -59,6 +59,11 @@ final class PortCalls implements InstanceCalls, RpcProcessor<InstanceRequest> {
         return answer;
     }
 
+    @Override
+    public void keepConnection(String endpoint) {
+        client.keepConnection(PeerIds.of(MemberNames.raftEndpoint(endpoint)).getEndpoint());
+    }
+
     private static String whyNot(@Nullable Object response, @Nullable Throwable failure, long timeoutMillis) {
         if (failure instanceof InvokeTimeoutException) {
             return "it did not answer within " + timeoutMillis + " ms";

@@ -3,7 +3,10 @@ package io.whatnot.node.members.elastic.seat;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
+import com.alipay.sofa.jraft.util.Endpoint;
 import io.grpc.Status;
 import io.whatnot.core.engine.base.ReplicatedLog.SessionKey;
 import io.whatnot.core.model.Change;
@@ -254,6 +257,17 @@ final class RaftSeat implements Seat {
     @Override
     public void pauseWrites(boolean isPaused) {
         log.pauseWrites(isPaused);
+    }
+
+    @Override
+    public void keepConnections(MemberId member) {
+        if (node() instanceof NodeImpl running
+                && running.getRpcService() instanceof AbstractClientService service
+                && service.getRpcClient() instanceof RaftRpcClient client) {
+            Endpoint endpoint = PeerIds.of(MemberNames.of(member)).getEndpoint();
+            client.keepConnectionForVotes(endpoint);
+            client.keepConnection(endpoint);
+        }
     }
 
     @Override

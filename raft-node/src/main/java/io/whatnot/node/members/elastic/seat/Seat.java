@@ -53,6 +53,9 @@ public interface Seat extends AutoCloseable {
     /** Whether its state has elements that outlast their sessions, other than those of caches. It may look at all. */
     boolean hasData();
 
+    /** Opens or keeps the connections that its replica would need to ask this member for its vote, and to lead it. */
+    void keepConnections(MemberId member);
+
     /** Whether its state has this session. */
     boolean hasSession(SessionKey session);
 
