@@ -9,6 +9,7 @@ import io.whatnot.compare.clients.Connections;
 import io.whatnot.compare.clients.EtcdClients;
 import io.whatnot.compare.clients.HazelcastClients;
 import io.whatnot.compare.clients.InfinispanCaches;
+import io.whatnot.compare.clients.PostgresClients;
 import io.whatnot.compare.clients.RedisClients;
 import io.whatnot.compare.clients.RedissonClients;
 import io.whatnot.compare.clients.SharedCache;
@@ -167,6 +168,9 @@ public final class ClientMain {
             case HAZELCAST -> new HazelcastClients(addresses, count, connections);
             case REDIS -> new RedisClients(addresses, count, connections);
             case REDISSON -> new RedissonClients(addresses, count, connections);
+            case ADVISORY, TABLE ->
+                new PostgresClients(
+                        PostgresClients.Kind.valueOf(contender.name()), addresses.get(0), count, connections);
             case CAFFEINE, ELASTIC, ELASTIC_RELEASE, FLOOR, INFINISPAN ->
                 throw new IllegalStateException(contender.title + " has no such clients.");
         };

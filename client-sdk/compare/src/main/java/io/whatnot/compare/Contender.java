@@ -16,6 +16,9 @@ enum Contender {
     HAZELCAST("Hazelcast CP"),
     REDIS("Redis"),
     REDISSON("Redisson"),
+    ADVISORY("PostgreSQL, advisory"),
+    /** A table of locks in PostgreSQL. */
+    TABLE("PostgreSQL, a table"),
     /** Embedded caches in one process, without servers. */
     INFINISPAN("Infinispan"),
     /** Four processes that only pass bytes; see {@link FloorNode}. */
@@ -56,6 +59,12 @@ enum Contender {
 
     /** Hazelcast's open-source edition keeps its log only in memory. */
     boolean hasLogOnDisk() {
-        return this != HAZELCAST && this != CAFFEINE && !isElastic() && this != FLOOR && this != INFINISPAN;
+        return this != HAZELCAST
+                && this != CAFFEINE
+                && !isElastic()
+                && this != FLOOR
+                && this != INFINISPAN
+                && this != ADVISORY
+                && this != TABLE;
     }
 }

@@ -4,11 +4,18 @@ import com.hazelcast.cp.CPSubsystem;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.Peers;
+import io.whatnot.compare.clients.Connections;
+import io.whatnot.compare.clients.PostgresClients;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.Lock;
 import javax.sql.DataSource;
@@ -17,7 +24,7 @@ import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 
-/** One instance of a service that takes few locks. It prints a line with the figures of {@link QuietMain#ROWS}, and stays for the others. */
+/** One instance of a service that takes few locks. It answers the {@link Request}s of a {@link QuietService} with lines of numbers. */
 public final class QuietInstance {
     /** The ports are fixed, because the comparison has a network of its own. */
     static final int DATABASE_PORT = 9092;
@@ -25,20 +32,32 @@ public final class QuietInstance {
     static final int REDIS_PORT = 6379;
     private static final List<String> MEMBERS = List.of("127.0.0.1:5701", "127.0.0.1:5702", "127.0.0.1:5703");
 
-    private QuietInstance() {}
+    enum Request {
+        /** The share of a core in 20 s, and the added memory and threads. */
+        IDLE,
+        /** The median time of 100 locks, at five a second. */
+        MEDIAN,
+        /** Takes one lock a second for 30 minutes. */
+        AGE,
+        /** The longest time of a lock in 6 s, at 20 a second. */
+        SLOWEST
+    }
 
     /** Each system has a class of its own, because the libraries of the others are absent. */
     private interface Locks {
-        /** Returns the release. */
-        Runnable take(String name) throws InterruptedException;
+        void takeAndRelease(String name) throws Exception;
     }
 
     private static final class OfWhatnot {
-        static Locks start(DataSource database) {
-            Namespace shop = NamespaceManager.elastic(
-                            "shop", Peers.jdbc(database).host("127.0.0.1"))
-                    .namespace("shop");
-            return name -> shop.lease(name).acquire()::close;
+        static Locks start(DataSource database, String endpoint) {
+            NamespaceManager manager = NamespaceManager.builder()
+                    .cluster("shop")
+                    .withPeers(Peers.jdbc(database))
+                    .withAddress(endpoint)
+                    .build();
+            Runtime.getRuntime().addShutdownHook(new Thread(manager::close));
+            Namespace shop = manager.namespace("shop");
+            return name -> shop.lease(name).acquire().close();
         }
     }
 
@@ -47,64 +66,108 @@ public final class QuietInstance {
             Config config = new Config();
             config.useSingleServer().setAddress("redis://127.0.0.1:" + REDIS_PORT);
             RedissonClient client = Redisson.create(config);
-            return name -> take(client.getLock(name));
+            return name -> takeAndRelease(client.getLock(name));
         }
     }
 
     private static final class OfHazelcast {
         static Locks start(int number) {
             CPSubsystem member = HazelcastMember.start(MEMBERS.get(number), MEMBERS);
-            return name -> take(member.getLock(name));
+            return name -> takeAndRelease(member.getLock(name));
         }
     }
 
-    private static Runnable take(Lock lock) {
-        lock.lock();
-        return lock::unlock;
+    private static final class OfPostgres {
+        static Locks start(String kind, String url) throws SQLException {
+            PostgresClients clients = new PostgresClients(
+                    PostgresClients.Kind.valueOf(kind.toUpperCase(Locale.ROOT)), url, 1, new Connections());
+            return name -> clients.mutex(0, name).run(() -> {});
+        }
     }
 
-    /** The arguments are the system, this instance's number, and a divisor for all waits. */
-    public static void main(String[] args) throws Exception {
-        int number = Integer.parseInt(args[1]);
-        long second = 1_000 / Long.parseLong(args[2]);
-        JdbcDataSource database = new JdbcDataSource();
-        database.setURL("jdbc:h2:tcp://127.0.0.1:" + DATABASE_PORT + "/mem:" + args[0] + ";DB_CLOSE_DELAY=-1");
-        database.getConnection().close();
-        double memoryBefore = residentMebibytes();
-        int threadsBefore = Thread.getAllStackTraces().size();
+    private static void takeAndRelease(Lock lock) {
+        lock.lock();
+        lock.unlock();
+    }
 
-        Locks locks = switch (args[0]) {
+    private final double memoryBefore = residentMebibytes();
+    private final int threadsBefore = Thread.getAllStackTraces().size();
+    private final String folder;
+    private final long secondMillis;
+    private final Locks locks;
+    private int taken;
+
+    private QuietInstance(String system, int number, long secondMillis, String url, DataSource peers)
+            throws IOException, SQLException {
+        this.folder = "/" + system + number + "/";
+        this.secondMillis = secondMillis;
+        this.locks = switch (system) {
             case "redisson" -> OfRedisson.start();
             case "hazelcast" -> OfHazelcast.start(number);
-            default -> OfWhatnot.start(database);
+            case "advisory", "table" -> OfPostgres.start(system, url);
+            default -> OfWhatnot.start(peers, endpointOf(system, number));
         };
-        locks.take("/held/" + number);
-        double startSeconds = processorMillis() / 1e3;
-
-        Thread.sleep(90 * second);
-        long idleFrom = processorMillis();
-        Thread.sleep(20 * second);
-        double idlePercent = 100.0 * (processorMillis() - idleFrom) / (20 * second);
-        double memory = residentMebibytes() - memoryBefore;
-        int threads = Thread.getAllStackTraces().size() - threadsBefore;
-
-        Thread.sleep(3 * second); // the others may still be measuring
-        System.out.println(medianMillis(locks, number, second) + " " + startSeconds + " " + idlePercent + " " + memory
-                + " " + threads);
-        Thread.currentThread().join();
     }
 
-    private static double medianMillis(Locks locks, int number, long second) throws InterruptedException {
-        long[] nanos = new long[100];
-        for (int i = 0; i < nanos.length; i++) {
-            String name = "/" + number + "/" + i;
-            long begun = System.nanoTime();
-            locks.take(name).run();
-            nanos[i] = System.nanoTime() - begun;
-            Thread.sleep(ThreadLocalRandom.current().nextLong(second / 10, 3 * second / 10));
+    static String endpointOf(String system, int number) {
+        return "127.0.0.1:" + ((system.equals("release") ? 8400 : 7400) + 2 * number);
+    }
+
+    static JdbcDataSource peersOf(String system) {
+        JdbcDataSource database = new JdbcDataSource();
+        database.setURL("jdbc:h2:tcp://127.0.0.1:" + DATABASE_PORT + "/mem:" + system + ";DB_CLOSE_DELAY=-1");
+        return database;
+    }
+
+    /**
+     * The arguments are the system, this instance's number, the milliseconds that count as a second, and PostgreSQL's URL. Its first line
+     * has the processor seconds until its first lock.
+     */
+    public static void main(String[] args) throws Exception {
+        DataSource peers = peersOf(args[0]);
+        peers.getConnection().close();
+        QuietInstance instance =
+                new QuietInstance(args[0], Integer.parseInt(args[1]), Long.parseLong(args[2]), args[3], peers);
+        instance.lockMillis();
+        System.out.println(processorMillis() / 1e3);
+        BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String line = requests.readLine(); line != null; line = requests.readLine()) {
+            System.out.println(instance.answer(Request.valueOf(line)));
         }
-        Arrays.sort(nanos);
-        return nanos[nanos.length / 2] / 1e6;
+    }
+
+    private String answer(Request request) throws Exception {
+        return switch (request) {
+            case IDLE -> idle();
+            case MEDIAN -> Double.toString(sortedMillis(100, secondMillis / 5)[50]);
+            case AGE -> Double.toString(sortedMillis(30 * 60, secondMillis)[0]);
+            case SLOWEST -> Double.toString(sortedMillis(120, Math.max(20, secondMillis / 20))[119]);
+        };
+    }
+
+    private String idle() throws InterruptedException, IOException {
+        long from = processorMillis();
+        Thread.sleep(20 * secondMillis);
+        double percent = 100.0 * (processorMillis() - from) / (20 * secondMillis);
+        return percent + " " + (residentMebibytes() - memoryBefore) + " "
+                + (Thread.getAllStackTraces().size() - threadsBefore);
+    }
+
+    private double[] sortedMillis(int count, long pauseMillis) throws Exception {
+        double[] millis = new double[count];
+        for (int i = 0; i < count; i++) {
+            millis[i] = lockMillis();
+            Thread.sleep(ThreadLocalRandom.current().nextLong(pauseMillis / 2, 3 * pauseMillis / 2));
+        }
+        Arrays.sort(millis);
+        return millis;
+    }
+
+    private double lockMillis() throws Exception {
+        String name = folder + taken++ % 100;
+        long begun = System.nanoTime();
+        locks.takeAndRelease(name);
+        return (System.nanoTime() - begun) / 1e6;
     }
 
     private static long processorMillis() {

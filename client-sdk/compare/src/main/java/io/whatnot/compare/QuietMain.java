@@ -1,11 +1,13 @@
 package io.whatnot.compare;
 
+import io.whatnot.compare.QuietInstance.Request;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -15,83 +17,137 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.h2.tools.Server;
 
-/** Runs three {@link QuietInstance}s of each system, and prints their figures. Start it by {@code scripts/compare --quiet}. */
+/** Runs a {@link QuietService} of each system side by side, and prints their figures. Start it by {@code scripts/compare --quiet}. */
 public final class QuietMain {
-    static final List<String> ROWS = List.of(
-            "a lock and its release, ms",
-            "processor time until the first lock, s",
-            "idle, % of a core",
-            "added memory (RSS), MiB",
-            "added threads");
-
     /** Each system gets only its own jars, because each further one slows down the loading of classes. */
     private static final String OF_ALL = "/compare/target/classes|/slf4j-(api|simple)/|/h2database/";
 
     private static final String OF_REDISSON =
             "/(redisson|netty|fasterxml|snakeyaml|esotericsoftware|objenesis|projectreactor|reactivex|reactivestreams|bytebuddy|jodd|cache-api)/";
 
-    private QuietMain() {}
+    private final Processes processes = new Processes();
+    private final List<QuietService> services = new ArrayList<>();
 
-    /** The arguments are the jar whatnot-all, the class path of the latest release, and the script's options. */
+    /** By row and system. */
+    private final Map<String, Map<String, List<Double>>> figures = new LinkedHashMap<>();
+
+    private final String url;
+    private final boolean isQuick;
+    private final long secondMillis;
+
+    private QuietMain(String url, boolean isQuick) {
+        this.url = url;
+        this.isQuick = isQuick;
+        this.secondMillis = isQuick ? 20 : 1_000;
+    }
+
+    /** The arguments are the jar whatnot-all of this version and of the latest release, PostgreSQL's URL, and the script's options. */
     public static void main(String[] args) throws Exception {
-        Map<String, String> classPaths = new LinkedHashMap<>();
-        classPaths.put("whatnot", args[0]);
-        classPaths.put("release", args[1]);
-        classPaths.put("redisson", jars(OF_REDISSON));
-        classPaths.put("hazelcast", jars("/hazelcast/"));
-
-        Processes processes = new Processes();
+        QuietMain run = new QuietMain(args[2], List.of(args).contains("--quick"));
         Server.createTcpServer("-tcpPort", String.valueOf(QuietInstance.DATABASE_PORT), "-ifNotExists", "-tcpDaemon")
                 .start();
-        processes.start(
+        run.processes.start(
                 new ProcessBuilder("redis-server", "--port", String.valueOf(QuietInstance.REDIS_PORT), "--save", "")
                         .redirectOutput(Redirect.DISCARD));
-        List<List<String[]>> results = new ArrayList<>();
-        for (var system : classPaths.entrySet()) {
-            System.err.println("Measuring " + system.getKey() + " ...");
-            results.add(measure(
-                    processes, system.getKey(), system.getValue(), List.of(args).contains("--quick")));
-        }
-
-        System.out.println("| | " + String.join(" | ", classPaths.keySet()) + " |");
-        System.out.println("|---|" + "--:|".repeat(results.size()));
-        for (String row : ROWS) {
-            System.out.println(results.stream()
-                    .map(instances -> cell(instances, ROWS.indexOf(row)))
-                    .collect(Collectors.joining(" | ", "| " + row + " | ", " |")));
-        }
+        run.start("whatnot", args[0]);
+        run.start("release", args[1]);
+        run.start("redisson", jars(OF_REDISSON));
+        run.start("hazelcast", jars("/hazelcast/"));
+        run.start("advisory", jars("/postgresql/|/HikariCP/"));
+        run.start("table", jars("/postgresql/|/HikariCP/"));
+        run.measure(List.of(args).contains("--aged"));
+        run.print();
+        System.exit(0);
     }
 
-    private static List<String[]> measure(Processes processes, String system, String classPath, boolean isQuick)
-            throws IOException, InterruptedException {
-        List<Process> instances = new ArrayList<>();
-        for (int number = 0; number < 3; number++) {
+    private void start(String system, String classPath) throws IOException {
+        System.err.println("Starting " + system + " ...");
+        QuietService service = new QuietService(system, processes, number -> {
             ProcessBuilder java = Processes.defaultJava(
-                    QuietInstance.class.getName(), List.of(system, String.valueOf(number), isQuick ? "50" : "1"));
+                    QuietInstance.class.getName(),
+                    List.of(system, String.valueOf(number), String.valueOf(secondMillis), url));
             java.command().set(java.command().indexOf("-cp") + 1, classPath + File.pathSeparator + jars(OF_ALL));
             java.command().add(1, "-Xmx128m");
-            instances.add(processes.start(java.redirectError(Redirect.INHERIT)));
-        }
-        List<String[]> figures = new ArrayList<>();
-        for (Process instance : instances) {
-            String line = instance.inputReader(StandardCharsets.UTF_8).readLine();
-            if (line == null) {
-                throw new IOException("An instance of " + system + " has failed; its reason is above.");
-            }
-            figures.add(line.split(" ", -1));
-        }
-        for (Process instance : instances) {
-            instance.destroyForcibly().waitFor();
-        }
-        return figures;
+            return java.redirectError(Redirect.INHERIT);
+        });
+        services.add(service);
+        note(service, service.start(), "processor time until the first lock, s");
     }
 
-    /** The mean of the instances, and their range. */
-    private static String cell(List<String[]> instances, int row) {
-        DoubleSummaryStatistics all = instances.stream()
-                .mapToDouble(figures -> Double.parseDouble(figures[row]))
-                .summaryStatistics();
-        return String.format(Locale.ROOT, "%.1f (%.1f to %.1f)", all.getAverage(), all.getMin(), all.getMax());
+    private void measure(boolean isAged) throws IOException, InterruptedException, SQLException {
+        System.err.println("Measuring the idle services ...");
+        Thread.sleep(90 * secondMillis);
+        askAll(Request.IDLE, "idle, % of a core", "added memory (RSS), MiB", "added threads");
+        askInTurns("a lock and its release, ms");
+        if (isAged) {
+            System.err.println("Taking a lock a second for 30 minutes ...");
+            askAll(Request.AGE);
+            askInTurns("the same after 30 minutes, ms");
+        }
+        List<QuietService> elastic = services.subList(0, 2);
+        for (QuietService other : services.subList(2, services.size())) {
+            other.stop();
+        }
+        for (int round = 0; round < (isQuick ? 2 : 6); round++) {
+            boolean isKilled = round % 2 == 1;
+            System.err.println("Ending the leaders by " + (isKilled ? "kill -9" : "SIGTERM") + " ...");
+            for (QuietService service : elastic) {
+                Thread.sleep(isQuick ? 5_000 : 12_000);
+                double[] millis = {service.loseLeader(isKilled)};
+                note(
+                        service,
+                        List.of(millis),
+                        "the slowest lock after " + (isKilled ? "kill -9" : "SIGTERM") + " of the leader, ms");
+            }
+        }
+        for (QuietService service : elastic) {
+            service.stop();
+        }
+    }
+
+    private void askAll(Request request, String... rows) throws IOException {
+        for (QuietService service : services) {
+            service.send(request);
+        }
+        for (QuietService service : services) {
+            note(service, service.answers(), rows);
+        }
+    }
+
+    private void askInTurns(String row) throws IOException {
+        for (QuietService service : services) {
+            System.err.println("Measuring the locks of " + service.system + " ...");
+            service.send(Request.MEDIAN);
+            note(service, service.answers(), row);
+        }
+    }
+
+    private void note(QuietService service, List<double[]> answers, String... rows) {
+        for (int i = 0; i < rows.length; i++) {
+            for (double[] answer : answers) {
+                figures.computeIfAbsent(rows[i], row -> new HashMap<>())
+                        .computeIfAbsent(service.system, system -> new ArrayList<>())
+                        .add(answer[i]);
+            }
+        }
+    }
+
+    private void print() {
+        System.out.println(
+                services.stream().map(service -> service.system).collect(Collectors.joining(" | ", "| | ", " |")));
+        System.out.println("|---|" + "--:|".repeat(services.size()));
+        figures.forEach((row, bySystem) -> System.out.println(services.stream()
+                .map(service -> cell(bySystem.getOrDefault(service.system, List.of())))
+                .collect(Collectors.joining(" | ", "| " + row + " | ", " |"))));
+    }
+
+    /** The mean, and the range. */
+    private static String cell(List<Double> values) {
+        DoubleSummaryStatistics all =
+                values.stream().mapToDouble(value -> value).summaryStatistics();
+        return values.isEmpty()
+                ? ""
+                : String.format(Locale.ROOT, "%.1f (%.1f to %.1f)", all.getAverage(), all.getMin(), all.getMax());
     }
 
     private static String jars(String pattern) {

@@ -1,5 +1,6 @@
 package io.whatnot.compare;
 
+import static io.whatnot.compare.Contender.ADVISORY;
 import static io.whatnot.compare.Contender.CAFFEINE;
 import static io.whatnot.compare.Contender.ELASTIC;
 import static io.whatnot.compare.Contender.ELASTIC_RELEASE;
@@ -9,6 +10,7 @@ import static io.whatnot.compare.Contender.HAZELCAST;
 import static io.whatnot.compare.Contender.INFINISPAN;
 import static io.whatnot.compare.Contender.REDIS;
 import static io.whatnot.compare.Contender.REDISSON;
+import static io.whatnot.compare.Contender.TABLE;
 import static io.whatnot.compare.Contender.WHATNOT;
 import static io.whatnot.compare.Contender.ZOOKEEPER;
 
@@ -18,9 +20,42 @@ import java.util.stream.Stream;
 
 /** The rows of the table, in its order, with the systems that have such a thing. {@link ClientMain} has the load of each. */
 enum Row {
-    LOCKS_1("lock and release, per second", 1, WHATNOT, ETCD, ZOOKEEPER, HAZELCAST, REDIS, REDISSON, FLOOR),
-    LOCKS_16("lock and release, per second", 16, WHATNOT, ETCD, ZOOKEEPER, HAZELCAST, REDIS, REDISSON, FLOOR),
-    LOCKS_64("lock and release, per second", 64, WHATNOT, ETCD, ZOOKEEPER, HAZELCAST, REDIS, REDISSON, FLOOR),
+    LOCKS_1(
+            "lock and release, per second",
+            1,
+            WHATNOT,
+            ETCD,
+            ZOOKEEPER,
+            HAZELCAST,
+            REDIS,
+            REDISSON,
+            ADVISORY,
+            TABLE,
+            FLOOR),
+    LOCKS_16(
+            "lock and release, per second",
+            16,
+            WHATNOT,
+            ETCD,
+            ZOOKEEPER,
+            HAZELCAST,
+            REDIS,
+            REDISSON,
+            ADVISORY,
+            TABLE,
+            FLOOR),
+    LOCKS_64(
+            "lock and release, per second",
+            64,
+            WHATNOT,
+            ETCD,
+            ZOOKEEPER,
+            HAZELCAST,
+            REDIS,
+            REDISSON,
+            ADVISORY,
+            TABLE,
+            FLOOR),
     LOCKS_256("lock and release, per second", 256, WHATNOT, ETCD, ZOOKEEPER, HAZELCAST, REDIS, REDISSON, FLOOR),
     ELASTIC_1("the same in an elastic instance, with Java's default flags", 1, ELASTIC, ELASTIC_RELEASE),
     ELASTIC_64("the same in an elastic instance, with Java's default flags", 64, ELASTIC, ELASTIC_RELEASE),

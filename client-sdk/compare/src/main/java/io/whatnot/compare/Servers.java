@@ -50,6 +50,7 @@ final class Servers {
             case ZOOKEEPER -> startZooKeeper(folder);
             case HAZELCAST -> startHazelcast(folder);
             case REDIS, REDISSON -> startRedis(folder);
+            case ADVISORY, TABLE -> List.of(System.getProperty("compare.postgresql")); // the script runs it
             case CAFFEINE, INFINISPAN -> List.of();
         };
     }

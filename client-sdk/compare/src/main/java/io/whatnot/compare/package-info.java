@@ -22,6 +22,8 @@
  *   <li>Redis gets {@code SET NX PX} and a script, through Lettuce 6.8.1. A waiting worker tries again after 1 to 5 ms.
  *   <li>Redisson 3.52.0 has {@code RLock}. As with Redis, the last holder may pass waiting workers; that counts as a
  *       hand-over.
+ *   <li>PostgreSQL has one server without fsync. An advisory lock keeps a connection of its pool while it is held. In the table, a lock
+ *       is a row with the time of its end, as with ShedLock, and takes one statement to lock and one to release.
  * </ul>
  */
 @NullMarked
