@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param time for how long rounds of faults begin
  * @param usesDns whether the instances have only a name in DNS, and no record
  * @param database null unless the instances have Peers.jdbc; then its URL, or empty for H2
+ * @param usesOneJar whether the instances run from whatnot-all, whose path is the system property {@code whatnot-all}
  * @param instancesMax the limit for scaling up; a replacement needs a few more
  */
 public record ElasticPlan(
@@ -22,11 +23,12 @@ public record ElasticPlan(
         long seed,
         boolean usesDns,
         @Nullable String database,
+        boolean usesOneJar,
         int instancesMax,
         List<ElasticFault> faults)
         implements FaultRun.Scenario {
     public static final String USAGE =
-            "--elastic [record|dns|jdbc] --seconds S --seed N [--nodes MAX] [--faults scale,kill,...] [--database URL]";
+            "--elastic [record|dns|jdbc] --seconds S --seed N [--nodes MAX] [--faults scale,kill,...] [--database URL] [--whatnot-all]";
     private static final int INSTANCES_MAX = 20;
 
     public static ElasticPlan parse(String... arguments) {
@@ -51,7 +53,8 @@ public record ElasticPlan(
             throw new IllegalArgumentException("--elastic " + platform + " has none of the faults " + names
                     + "; those of the database need jdbc, and those of the platform need record");
         }
-        return new ElasticPlan(options.time(), options.seed(), usesDns, database, instancesMax, faults);
+        return new ElasticPlan(
+                options.time(), options.seed(), usesDns, database, options.flag("--whatnot-all"), instancesMax, faults);
     }
 
     @Override

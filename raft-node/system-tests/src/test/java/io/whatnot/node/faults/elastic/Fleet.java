@@ -2,6 +2,7 @@ package io.whatnot.node.faults.elastic;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.whatnot.node.cluster.NodeProcess;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,8 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,10 @@ final class Fleet implements AutoCloseable {
     private static final int LATE_PROOF_ONE_IN = 3;
     private static final int LATE_PROOF_MILLIS_MAX = 8_000;
     private static final int MACHINES = 3;
+
+    /** What {@link InstanceProcess} needs for itself. With more, nobody would notice that whatnot-all lacks a class. */
+    private static final Pattern OF_THE_HOST =
+            Pattern.compile("/system-tests/target/test-classes|/(slf4j|HikariCP|h2database|postgresql|mariadb|guava)/");
 
     private final ElasticPlan plan;
     private final Path folder;
@@ -117,7 +124,18 @@ final class Fleet implements AutoCloseable {
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=info",
                 "-Dorg.slf4j.simpleLogger.showDateTime=true",
                 "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS"));
+        if (plan.usesOneJar()) {
+            flags.addAll(List.of("-cp", classPathWithOneJar())); // of two class paths, Java uses the last
+        }
         return flags;
+    }
+
+    private static String classPathWithOneJar() {
+        return Stream.concat(
+                        Stream.of(System.getProperty("whatnot-all")),
+                        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                                .filter(OF_THE_HOST.asPredicate()))
+                .collect(Collectors.joining(File.pathSeparator));
     }
 
     private Stream<String> addresses() {
