@@ -48,6 +48,10 @@ final class Comparison implements AutoCloseable {
             List<String> with = outcome(cached, family, program.get(i), tables);
             for (int line = 0; !without.equals(with); line++) {
                 if (!without.get(line).equals(with.get(line))) {
+                    // Hibernate itself fails to build some subselects. A hit needs none.
+                    if (family.loadsNeighboursEarly() && without.get(line).endsWith("throws NullPointerException")) {
+                        return Optional.empty();
+                    }
                     return Optional.of(new Difference(program.subList(0, i + 1), without.get(line), with.get(line)));
                 }
             }
@@ -57,10 +61,16 @@ final class Comparison implements AutoCloseable {
 
     private static List<String> outcome(Side side, Family family, Visit visit, Set<String> tables) {
         List<String> lines = new ArrayList<>(side.run(visit));
-        lines.removeIf(line -> family.loadsNeighboursEarly() && line.startsWith(Side.AFTERWARDS));
+        lines.removeIf(line ->
+                (family.loadsNeighboursEarly() || asksForAnotherSpelling(visit)) && line.startsWith(Side.AFTERWARDS));
         tables.forEach(
                 table -> lines.add("table " + table + ": " + side.database().rowsOf(table)));
         return lines;
+    }
+
+    /** A miss of such an entity's collection loads that of the row's own spelling, which is a lazy neighbour. */
+    private static boolean asksForAnotherSpelling(Visit visit) {
+        return visit.toString().matches("(?s).*ByText#[5-8].*");
     }
 
     private Difference shrink(Family family, Difference first) {

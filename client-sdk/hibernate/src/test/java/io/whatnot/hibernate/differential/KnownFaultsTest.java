@@ -22,8 +22,12 @@ import io.whatnot.hibernate.differential.model.Values.Constant;
 import io.whatnot.hibernate.differential.model.Values.Mutables;
 import io.whatnot.hibernate.differential.model.Visibility.Booking;
 import io.whatnot.hibernate.differential.model.Visibility.Fellow;
+import io.whatnot.hibernate.differential.model.Visibility.Medal;
+import io.whatnot.hibernate.differential.model.Visibility.Offer;
 import io.whatnot.hibernate.differential.model.Visibility.Secret;
+import io.whatnot.hibernate.differential.model.Visibility.Shop;
 import io.whatnot.hibernate.differential.model.Visibility.Tariff;
+import jakarta.persistence.PersistenceException;
 import jakarta.persistence.criteria.CriteriaQuery;
 import java.lang.reflect.Field;
 import java.sql.SQLException;
@@ -37,6 +41,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.hibernate.CacheMode;
 import org.hibernate.Session;
 import org.hibernate.loader.NonUniqueDiscoveredSqlAliasException;
@@ -65,7 +70,7 @@ final class KnownFaultsTest {
                 Variant.DEFAULTS,
                 family -> family.name()
                         .matches(
-                                "scalars|mutable-values|shared-id|arrays|resolved-filter|tenants|restrictions|on-delete|text-ids|uncached-joined|joined-fetch"));
+                                "scalars|mutable-values|shared-id|arrays|resolved-filter|filters|tenants|restrictions|on-delete|text-ids|uncached-joined|joined-fetch"));
     }
 
     @AfterAll
@@ -119,6 +124,71 @@ final class KnownFaultsTest {
         read(session -> cached(session, "from Secret"));
 
         assertNoDifference("resolved-filter");
+    }
+
+    /** Hibernate 6 keeps the SQL of an entity's first merge, with the filters of its eager parts. A hit would choose another first one. */
+    @Test
+    void theFilterOfOneMergeDoesNotStayForOthers() {
+        persist(Offer.class, "id", 1L, "code", 1L);
+        write(session -> session.persist(create(Shop.class, "id", 1L, "best", session.find(Offer.class, 1L))));
+        read(session -> session.find(Shop.class, 1L));
+        Function<Session, Object> merge = session -> session.merge(create(Shop.class, "id", 1L));
+        visit(ROLLBACK, session -> outcome(() -> merge.apply(session)));
+        write(session -> set(session.find(Shop.class, 1L), "name", "b"));
+        visit(ROLLBACK, session -> {
+            session.enableFilter("strict").setParameter("name", "b");
+            return outcome(() -> merge.apply(session));
+        });
+        visit(ROLLBACK, session -> outcome(() -> merge.apply(session)));
+
+        assertNoDifference("filters");
+    }
+
+    @Test
+    void aHitAppliesNoOtherFilterToItsEagerParts() {
+        persist(Offer.class, "id", 1L, "code", 1L);
+        write(session -> session.persist(create(Shop.class, "id", 1L, "best", session.find(Offer.class, 1L))));
+        read(session -> session.find(Shop.class, 1L));
+        read(session -> {
+            session.enableFilter("strict").setParameter("name", "b");
+            return outcome(() -> session.find(Shop.class, 1L));
+        });
+
+        assertNoDifference("filters");
+    }
+
+    @Test
+    void aReferenceThatAFilterHasHiddenFromAQueryIsThereForOthers() {
+        persist(Offer.class, "id", 1L, "code", 1L);
+        write(session -> session.persist(create(Shop.class, "id", 1L, "best", session.find(Offer.class, 1L))));
+        read(session -> {
+            session.enableFilter("named").setParameter("name", "b");
+            return session.createQuery("from Shop e left join fetch e.best", Shop.class)
+                    .list();
+        });
+        read(session -> session.find(Shop.class, 1L));
+
+        assertNoDifference("filters");
+    }
+
+    @Test
+    void aReferenceThatARestrictionHasHiddenFromAQueryIsNotNullForOthers() {
+        persist(Fellow.class, "id", 1L);
+        write(session -> session.persist(create(Medal.class, "id", 1L, "donor", session.find(Fellow.class, 1L))));
+        write(session -> set(session.find(Fellow.class, 1L), "name", "c"));
+        read(session -> session.createQuery("from Medal e left join fetch e.donor", Medal.class)
+                .list());
+        read(session -> get(session.find(Medal.class, 1L), "donor") == null);
+
+        assertNoDifference("restrictions");
+    }
+
+    private static Object outcome(Supplier<Object> work) {
+        try {
+            return work.get();
+        } catch (PersistenceException e) {
+            return e.getClass().getSimpleName();
+        }
     }
 
     @ParameterizedTest

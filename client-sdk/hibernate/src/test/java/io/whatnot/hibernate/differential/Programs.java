@@ -117,19 +117,26 @@ final class Programs {
             return visit(
                     true, steps(this::statelessStep), choice == 4 || random.nextBoolean() ? End.COMMIT : End.ROLLBACK);
         } else if (choice < 12) {
-            return visit(false, steps(this::read), choice == 6 ? End.NO_TRANSACTION : End.COMMIT);
+            return visit(false, afterFilter(steps(this::read)), choice == 6 ? End.NO_TRANSACTION : End.COMMIT);
         }
         List<Step> steps = family.loadsNeighboursEarly()
                 ? List.of(write())
                 : steps(() -> random.nextInt(5) < 2 ? read() : write());
         return visit(
                 false,
-                random.nextInt(3) == 0 && !family.loadsNeighboursEarly() ? interleaved(steps) : steps,
+                afterFilter(random.nextInt(3) == 0 && !family.loadsNeighboursEarly() ? interleaved(steps) : steps),
                 random.nextInt(4) == 0 ? End.ROLLBACK : End.COMMIT);
     }
 
     private List<Step> steps(Supplier<Step> one) {
         return Stream.generate(one).limit(1 + random.nextInt(4)).toList();
+    }
+
+    /** Applications enable their filters first. */
+    private List<Step> afterFilter(List<Step> steps) {
+        return family.name().equals("filters") && random.nextBoolean()
+                ? Stream.concat(Stream.of(setting()), steps.stream()).toList()
+                : steps;
     }
 
     private Visit outside(String text, Consumer<Scope> action) {

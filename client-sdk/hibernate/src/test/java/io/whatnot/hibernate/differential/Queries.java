@@ -4,6 +4,9 @@ import static io.whatnot.hibernate.differential.Step.Effect.FLUSHES;
 import static io.whatnot.hibernate.differential.Step.Effect.WRITES;
 
 import jakarta.persistence.ElementCollection;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Inheritance;
+import jakarta.persistence.InheritanceType;
 import jakarta.persistence.ManyToMany;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.MapsId;
@@ -105,7 +108,8 @@ final class Queries {
     }
 
     /** Such a query knows neither tenants nor restrictions, and may take its rows from anywhere. */
-    private static Query nativeEntities(Class<?> type, String name) {
+    private static Query nativeEntities(Class<?> asked, String name) {
+        Class<?> type = ownerOfTable(asked);
         return new Query("sql select ..., " + name + " from " + type.getSimpleName(), type, scope -> {
             String table = scope.side().tableOf(type);
             String columns = scope.side().database().columnsOf(table).stream()
@@ -113,6 +117,16 @@ final class Queries {
                     .collect(Collectors.joining(", "));
             return scope.any().createNativeQuery("select " + columns + " from " + table, type);
         });
+    }
+
+    /** A query that returned all rows of a single table as those of one subclass would be wrong. */
+    private static Class<?> ownerOfTable(Class<?> type) {
+        Class<?> root = type;
+        while (root.getSuperclass().isAnnotationPresent(Entity.class)) {
+            root = root.getSuperclass();
+        }
+        Inheritance kind = root.getAnnotation(Inheritance.class);
+        return kind == null || kind.strategy() == InheritanceType.SINGLE_TABLE ? root : type;
     }
 
     private Query nativeScalars(Class<?> type) {

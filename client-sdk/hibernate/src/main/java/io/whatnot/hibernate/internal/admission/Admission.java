@@ -1,6 +1,7 @@
 package io.whatnot.hibernate.internal.admission;
 
 import io.whatnot.hibernate.internal.admission.Getters.Getter;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -65,15 +66,21 @@ public final class Admission {
     }
 
     private final ConnectionRules connections;
+    private final boolean definesFilterOnKeys;
     private final Map<String, Refusal> byRole = new HashMap<>();
     private final Set<String> withOneToOne = new HashSet<>();
     private final Set<String> withEagerParts = new HashSet<>();
     private final Set<String> withTenant = new HashSet<>();
+    private final Set<String> withRestrictedTarget = new HashSet<>();
+    private final Map<String, Set<String>> filtersOfTargets = new HashMap<>();
     private final Set<Refusal> logged = ConcurrentHashMap.newKeySet();
 
     /** Call it before Hibernate builds its persisters, because it turns their caching off where Hibernate itself would fail. */
     public Admission(Metadata mapping, SessionFactoryImplementor factory) {
         this.connections = new ConnectionRules(factory.getServiceRegistry().getService(ConnectionProvider.class));
+        this.definesFilterOnKeys = mapping.getFilterDefinitions().values().stream()
+                .anyMatch(filter ->
+                        filter.isAppliedToLoadByKey() && !filter.getFilterName().equals(TenantIdBinder.FILTER_NAME));
         if (!factory.getSessionFactoryOptions().isSecondLevelCacheEnabled()) {
             return;
         }
@@ -95,6 +102,10 @@ public final class Admission {
                 if (MappingRules.valuesOf(root).anyMatch(MappingRules::isEager)) {
                     withEagerParts.add(root.getEntityName());
                 }
+                if (rules.hasRestrictedTarget(root)) {
+                    withRestrictedTarget.add(root.getEntityName());
+                }
+                filtersOfTargets.put(root.getEntityName(), rules.filtersOfTargets(root));
                 if (MappingRules.hasTenant(root)) {
                     withTenant.add(root.getEntityName());
                 }
@@ -148,7 +159,12 @@ public final class Admission {
         } else if (session instanceof StatelessSession && withOneToOne.contains(entity.getRootEntityName())) {
             return Refusal.STATELESS;
         }
-        return hasFilterOnKeys(active) && entity.isAffectedByEnabledFilters(active, true) ? Refusal.FILTER : null;
+        return hasFilterOnKeys(active) && mayBeFiltered(entity, active) ? Refusal.FILTER : null;
+    }
+
+    /** Hibernate 6 overlooks the filters of eager parts, and joins these without them. After a hit, it would apply them. */
+    private boolean mayBeFiltered(EntityPersister entity, LoadQueryInfluencers active) {
+        return withEagerParts.contains(entity.getRootEntityName()) || entity.isAffectedByEnabledFilters(active, true);
     }
 
     /** The tenant is part of each key. */
@@ -173,7 +189,7 @@ public final class Admission {
         }
         CollectionPart element = collection.getAttributeMapping().getElementDescriptor();
         boolean isFiltered = element instanceof EntityCollectionPart entity
-                ? entity.getAssociatedEntityMappingType().isAffectedByEnabledFilters(active, true)
+                ? mayBeFiltered(entity.getAssociatedEntityMappingType().getEntityPersister(), active)
                 : element instanceof EmbeddedCollectionPart;
         return isFiltered ? Refusal.FILTER : null;
     }
@@ -184,6 +200,9 @@ public final class Admission {
             return mapped;
         }
         LoadQueryInfluencers active = session.getLoadQueryInfluencers();
+        if (definesFilterOnKeys && active.hasEnabledCascadingFetchProfile()) {
+            return Refusal.FILTERED_MERGE;
+        }
         return active.hasEnabledFetchProfiles()
                         || active.getEffectiveEntityGraph().getGraph() != null
                 ? Refusal.FETCH_PLAN
@@ -249,6 +268,9 @@ public final class Admission {
 
     public @Nullable Refusal ofEntityFrom(
             Origin origin, SharedSessionContractImplementor session, EntityPersister entity, Object id) {
+        if (origin == Origin.QUERY && mayHideTargets(session, entity.getRootEntityName())) {
+            return Refusal.HIDDEN_TARGET;
+        }
         return switch (origin) {
             case LOADER, QUERY ->
                 withTenant.contains(entity.getRootEntityName())
@@ -262,6 +284,13 @@ public final class Admission {
             case NATIVE_QUERY -> Refusal.NATIVE_QUERY;
             case UNSEEN -> Refusal.STREAM;
         };
+    }
+
+    private boolean mayHideTargets(SharedSessionContractImplementor session, String root) {
+        return withRestrictedTarget.contains(root)
+                || !Collections.disjoint(
+                        filtersOfTargets.getOrDefault(root, Set.of()),
+                        session.getLoadQueryInfluencers().getEnabledFilterNames());
     }
 
     /** Hibernate filters neither collections nor joins by the tenant. */

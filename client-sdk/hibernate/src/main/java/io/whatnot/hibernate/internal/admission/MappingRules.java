@@ -10,6 +10,7 @@ import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.binder.internal.TenantIdBinder;
 import org.hibernate.boot.Metadata;
@@ -86,11 +87,7 @@ final class MappingRules {
                                 Refusal.REFERENCE_IN_ID,
                                 name),
                         when(
-                                !hasTenant(root)
-                                        && valuesOf(root)
-                                                .anyMatch(value -> value instanceof ToOne reference
-                                                        && hasTenant(mapping.getEntityBinding(
-                                                                reference.getReferencedEntityName()))),
+                                !hasTenant(root) && targetsOf(root).anyMatch(MappingRules::hasTenant),
                                 Refusal.REFERENCE_TO_TENANT,
                                 name),
                         // It is its own id. A load fills the object that was passed, and a hit makes another.
@@ -188,9 +185,36 @@ final class MappingRules {
     }
 
     static boolean hasTenant(PersistentClass entity) {
+        return filtersOf(entity).anyMatch(TenantIdBinder.FILTER_NAME::equals);
+    }
+
+    /** The filters of the entities that it refers to, apart from that of the tenant. */
+    Set<String> filtersOfTargets(RootClass root) {
+        return targetsOf(root)
+                .flatMap(MappingRules::filtersOf)
+                .filter(name -> !name.equals(TenantIdBinder.FILTER_NAME))
+                .collect(Collectors.toSet());
+    }
+
+    boolean hasRestrictedTarget(RootClass root) {
+        return targetsOf(root).anyMatch(MappingRules::isRestricted);
+    }
+
+    private Stream<RootClass> targetsOf(RootClass root) {
+        return valuesOf(root)
+                .filter(ToOne.class::isInstance)
+                .map(reference -> mapping.getEntityBinding(((ToOne) reference).getReferencedEntityName())
+                        .getRootClass());
+    }
+
+    private static boolean isRestricted(RootClass root) {
+        return root.getWhere() != null || root.getSoftDeleteColumn() != null;
+    }
+
+    private static Stream<String> filtersOf(PersistentClass entity) {
         return entity.getRootClass().getSubclassClosure().stream()
                 .<Object>flatMap(each -> each.getFilters().stream())
-                .anyMatch(filter -> TenantIdBinder.FILTER_NAME.equals(Getters.ifPresent(filter, "getName")));
+                .map(filter -> String.valueOf(Getters.ifPresent(filter, "getName")));
     }
 
     Stream<Finding> of(Collection collection) {
@@ -272,8 +296,7 @@ final class MappingRules {
         } else if (value instanceof ManyToOne reference) {
             RootClass target = mapping.getEntityBinding(reference.getReferencedEntityName())
                     .getRootClass();
-            boolean canBeHidden =
-                    reference.isIgnoreNotFound() || target.getWhere() != null || target.getSoftDeleteColumn() != null;
+            boolean canBeHidden = reference.isIgnoreNotFound() || isRestricted(target);
             return Stream.of(
                             when(!reference.isReferenceToPrimaryKey(), Refusal.UNIQUE_KEY, place),
                             when(canBeHidden && !followsTargets, Refusal.UNKNOWN_MAPPING, place),

@@ -21,7 +21,9 @@ public enum Refusal {
             "its elements are not cached, so a hit would need a statement for each. Their class needs @Cache, and a mapping that is stored"),
 
     // ---- by the session
-    FILTER("a filter applies to it"),
+    FILTER("a filter applies to it, or may apply to its eager parts"),
+    FILTERED_MERGE(
+            "a merge or a refresh has loaded it, for which Hibernate 6 keeps the filters with applyToLoadByKey of the first such load"),
     FETCH_PLAN("an entity graph or a fetch profile applies, which a hit would ignore"),
     STATELESS("a stateless session would get no one-to-one from a hit"),
     HISTORY("the session reads the past"),
@@ -30,6 +32,8 @@ public enum Refusal {
     NATIVE_QUERY("a native query has loaded it, which may return what a load by id would not"),
     STREAM("a stream, a scroll or a stored procedure has loaded it"),
     OTHER_TENANT("it has a row of another tenant, which a load by id would not return"),
+    HIDDEN_TARGET(
+            "a query has loaded it, whose joins make a reference null if a filter, a restriction or a soft delete hides the target. A load by its id is cached"),
     PART_OF_COLLECTION("a query has fetched it, which may leave out elements"),
     CHANGED_COLLECTION("the session has changed it"),
     EMPTY_SUBSELECT("a subselect leaves a collection empty if it no longer finds the owner"),
