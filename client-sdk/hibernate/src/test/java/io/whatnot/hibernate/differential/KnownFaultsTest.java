@@ -297,6 +297,20 @@ final class KnownFaultsTest {
         assertNoDifference("on-delete");
     }
 
+    /** It needs PostgreSQL, which then refuses all statements. */
+    @Test
+    void aTransactionHasNoHitsAfterAFailedQuery() {
+        persist(Forum.class, "id", 1L);
+        read(session -> session.find(Forum.class, 1L));
+        visit(ROLLBACK, session -> {
+            outcome(() -> session.createNativeQuery("select nothing from Forum", Long.class)
+                    .list());
+            return outcome(() -> session.find(Forum.class, 1L));
+        });
+
+        assertNoDifference("on-delete");
+    }
+
     @Test
     void anEvictionByHandDropsTheQueriesToo() {
         persist(Forum.class, "id", 1L);

@@ -54,6 +54,7 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
     private final List<Runnable> releases = new ArrayList<>();
     private Changes changes = new Changes();
     private Phase phase = Phase.NO_TRANSACTION;
+    private boolean hasFailed;
     private boolean isObserving;
     private boolean watchesClose;
     private @Nullable BooleanSupplier isOpen;
@@ -109,7 +110,12 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
 
     /** Whether the database would give this session the same value. */
     public boolean sees(Load load) {
-        return load.entry().isUnwrittenSince(sinceNanos) && !changes.hasAny(load.items());
+        return !hasFailed && load.entry().isUnwrittenSince(sinceNanos) && !changes.hasAny(load.items());
+    }
+
+    /** PostgreSQL refuses the rest of the transaction, and {@code find} can swallow that failure. */
+    void statementFailed() {
+        hasFailed = phase == Phase.ACTIVE;
     }
 
     /** What this transaction has loaded itself. */
@@ -261,6 +267,7 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
         } finally {
             phase = Phase.NO_TRANSACTION;
             changes = changes.isEmpty() ? changes : new Changes();
+            hasFailed = false;
             snapshot = null;
 
             releases.clear();

@@ -10,6 +10,7 @@ import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.hibernate.JDBCException;
 import org.hibernate.boot.registry.StandardServiceInitiator;
 import org.hibernate.engine.jdbc.internal.JdbcServicesImpl;
 import org.hibernate.engine.jdbc.spi.JdbcServices;
@@ -74,7 +75,14 @@ public final class StatementListener extends JdbcServicesImpl {
                         statement.getAffectedTableNames(),
                         isNative ? SqlText.of(statement.getSqlString()).names() : Set.of());
             }
-            return StandardJdbcMutationExecutor.INSTANCE.execute(statement, parameters, prepare, check, execution);
+            try {
+                return StandardJdbcMutationExecutor.INSTANCE.execute(statement, parameters, prepare, check, execution);
+            } catch (JDBCException e) {
+                if (context != null) {
+                    context.statementFailed();
+                }
+                throw e;
+            }
         };
     }
 
@@ -120,6 +128,9 @@ public final class StatementListener extends JdbcServicesImpl {
             return context.origin == Origin.LOADER
                     ? proceed(method, arguments)
                     : query(context, statement, execution, method, arguments);
+        } catch (JDBCException e) {
+            context.statementFailed();
+            throw e;
         } finally {
             context.origin = outer;
             context.query = outerQuery;
