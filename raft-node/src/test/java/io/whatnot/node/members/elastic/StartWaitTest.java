@@ -1,5 +1,8 @@
 package io.whatnot.node.members.elastic;
 
+import java.nio.charset.StandardCharsets;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.state.rules.TtlBounds;
@@ -95,6 +98,28 @@ final class StartWaitTest {
         unproven.pass(5_000);
         assertThat(next.waitMillis()).isZero();
         assertThat(next.waitsFor()).contains("not proven");
+    }
+
+    @Test
+    void theWaitOfAFirstStartDoesNotUseUpThePatienceForItsFirstConnection() {
+        World world = World.ofDatabase(1);
+        world.start();
+        world.start().side = 1;
+
+        assertThat(logOf(() -> world.pass(20_000))).doesNotContain("Waiting for cluster");
+        assertThat(logOf(() -> world.pass(12_000))).contains("Waiting for cluster");
+    }
+
+    private static String logOf(Runnable work) {
+        PrintStream usual = System.err;
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
+        try {
+            work.run();
+        } finally {
+            System.setErr(usual);
+        }
+        return log.toString(StandardCharsets.UTF_8);
     }
 
     // ---- the option to always await the fence

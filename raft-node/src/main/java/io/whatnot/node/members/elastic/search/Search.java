@@ -73,6 +73,9 @@ public final class Search {
     private final Runnable found;
     private final long begunAt;
 
+    /** The end of a short known wait, as in a healthy first start. The first connections come only after it. */
+    private long quietFrom;
+
     /** Leaders that others have named. */
     private final Set<String> hints = new TreeSet<>();
 
@@ -101,6 +104,7 @@ public final class Search {
         this.random = random;
         this.found = found;
         this.begunAt = loop.now();
+        this.quietFrom = begunAt;
     }
 
     void begin() {
@@ -131,6 +135,10 @@ public final class Search {
     private void waits(Wait wait) {
         if (!isOver) {
             trouble.endsIn(wait.millis());
+            long endsAt = loop.now() + trouble.leftMillis();
+            if (wait.millis().isPresent() && self.generation() == null && endsAt - begunAt < QUIET_MILLIS) {
+                quietFrom = endsAt;
+            }
             report(wait.reason());
         }
     }
@@ -169,7 +177,7 @@ public final class Search {
         long foundingMillis = self.generation() == null
                 ? others.trustedAfter().map(Duration::toMillis).orElse(0L)
                 : 0;
-        if (loop.now() - begunAt < QUIET_MILLIS + foundingMillis) {
+        if (loop.now() - quietFrom < QUIET_MILLIS || loop.now() - begunAt < QUIET_MILLIS + foundingMillis) {
             trouble.mayBe(problem);
             if (!hasAnnounced
                     && self.generation() == null
