@@ -107,6 +107,11 @@ final class InstanceNodes implements ElasticHost.Nodes {
         return node::close;
     }
 
+    @Override
+    public void keepConnection(String endpoint) {
+        node().keepConnection(endpoint);
+    }
+
     NodeConfig config() {
         return config;
     }

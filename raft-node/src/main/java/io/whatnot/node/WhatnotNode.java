@@ -161,6 +161,10 @@ public final class WhatnotNode implements AutoCloseable {
         return config.tls() == null && !gatekeeper.isOn() ? Optional.of(Peer.HERE) : Optional.empty();
     }
 
+    void keepConnection(String endpoint) {
+        peers.keepConnection(endpoint);
+    }
+
     /** For the client of an elastic instance. */
     LocalPort localPort() {
         return localPort;

@@ -1,6 +1,5 @@
 package io.whatnot.core.wire;
 
-import io.grpc.CallOptions;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
@@ -160,10 +159,7 @@ public final class GrpcWire implements Wire {
 
     @Override
     public void keepConnection(String endpoint) {
-        Probe.send(
-                channel(endpoint),
-                CallOptions.DEFAULT.withDeadlineAfter(NodeChannel.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS),
-                outcome -> {});
+        channel(endpoint).keepConnection();
     }
 
     @Override

@@ -90,6 +90,24 @@ public final class NodeChannel extends Channel implements AutoCloseable {
      */
     @Override
     public <Q, P> ClientCall<Q, P> newCall(MethodDescriptor<Q, P> method, CallOptions options) {
+        Connection now = use();
+        ClientCall<Q, P> call = notingRefusal(now.channel.newCall(method, options), now.refused);
+        return now.check == null ? call : now.check.observed(call);
+    }
+
+    /** Connects ahead of the need, or keeps the connection from being closed as idle. Most calls cost nothing. */
+    void keepConnection() {
+        if (TimeUnit.NANOSECONDS.toSeconds(nanoTime.getAsLong() - usedNanos) >= KEEP_ALIVE_SECONDS
+                || current().channel.getState(false) != ConnectivityState.READY) {
+            // Not by newCall, which would take the answer for a refusal.
+            Probe.send(
+                    use().channel,
+                    CallOptions.DEFAULT.withDeadlineAfter(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS),
+                    outcome -> {});
+        }
+    }
+
+    private Connection use() {
         usedNanos = nanoTime.getAsLong();
         Connection last = current();
         if (last.refused.get() || last.channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
@@ -99,9 +117,7 @@ public final class NodeChannel extends Channel implements AutoCloseable {
                 last.channel.resetConnectBackoff();
             }
         }
-        Connection now = current();
-        ClientCall<Q, P> call = notingRefusal(now.channel.newCall(method, options), now.refused);
-        return now.check == null ? call : now.check.observed(call);
+        return current();
     }
 
     private static <Q, P> ClientCall<Q, P> notingRefusal(ClientCall<Q, P> call, AtomicBoolean refused) {

@@ -20,7 +20,7 @@ public interface Wire extends AutoCloseable {
         return CompletableFuture.failedFuture(Status.UNIMPLEMENTED.asException());
     }
 
-    /** Connects to a node ahead of the need, or keeps that connection for another minute. Does not block. */
+    /** Connects to a node ahead of the need, or keeps that connection for half a minute or more. Does not block. */
     default void keepConnection(String endpoint) {}
 
     /**

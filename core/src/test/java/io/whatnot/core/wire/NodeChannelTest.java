@@ -153,6 +153,21 @@ class NodeChannelTest {
     }
 
     @Test
+    void aKeptConnectionIsTheOneThatALaterCallUses() {
+        NodeChannel channel = unchecked();
+        for (int second = 0; second < 25; second++) {
+            time.pass(1_000);
+            channel.keepConnection();
+            assertThat(last().probes).hasSize(second % 10 == 9 ? 1 : 0);
+            last().answerProbes();
+        }
+
+        send(channel);
+
+        assertThat(opened).hasSize(1);
+    }
+
+    @Test
     void aSuspectedConnectionIsTestedWithoutACall() {
         checked().suspect();
         time.pass(SilenceCheck.ANSWER_MILLIS);

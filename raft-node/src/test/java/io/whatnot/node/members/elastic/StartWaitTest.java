@@ -1,12 +1,12 @@
 package io.whatnot.node.members.elastic;
 
-import java.nio.charset.StandardCharsets;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whatnot.core.state.rules.TtlBounds;
 import io.whatnot.node.members.elastic.seat.Generation;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -100,8 +100,8 @@ final class InstanceConnectionsTest {
         start(endpoints.get(2));
         for (String endpoint : endpoints) {
             int port = Endpoints.port(endpoint);
-            // From each of the others: its client, its votes, its entries and its check-ins.
-            await().atMost(PATIENCE).until(() -> connectionsTo(port) >= 2 && connectionsTo(port + 1) >= 6);
+            // From each of the others: its client and its forwarded requests; votes, entries, check-ins and the rest.
+            await().atMost(PATIENCE).until(() -> connectionsTo(port) >= 4 && connectionsTo(port + 1) >= 8);
         }
     }
 

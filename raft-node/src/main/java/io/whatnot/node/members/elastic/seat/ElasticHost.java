@@ -24,6 +24,9 @@ public final class ElasticHost implements Host {
         /** Returns what stops them. */
         Runnable start(NodeLog log, Seat.Owner owner) throws IOException;
 
+        /** Opens or keeps the connection by which the latest node would forward requests to this endpoint. */
+        void keepConnection(String endpoint);
+
         /** Called when the host is closed, after the last seat. */
         void close();
     }

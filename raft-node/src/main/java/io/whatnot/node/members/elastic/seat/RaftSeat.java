@@ -42,6 +42,7 @@ final class RaftSeat implements Seat {
     private final RaftPort port;
     private final ElasticLog log;
     private final MemoryStore store;
+    private final ElasticHost.Nodes nodes;
     private final Runnable closeNode;
     private final ConfigurationChanges changes = new ConfigurationChanges(this::node);
     private final AtomicInteger changesUnderWay = new AtomicInteger();
@@ -64,6 +65,7 @@ final class RaftSeat implements Seat {
         this.port = port;
         this.log = new ElasticLog(id, owner, folder, port.threads(), port.loop());
         this.store = log.store();
+        this.nodes = nodes;
         this.closeNode = nodes.start(log, owner);
     }
 
@@ -261,12 +263,15 @@ final class RaftSeat implements Seat {
 
     @Override
     public void keepConnections(MemberId member) {
-        if (node() instanceof NodeImpl running
+        if (peers != null
+                && node() instanceof NodeImpl running
                 && running.getRpcService() instanceof AbstractClientService service
                 && service.getRpcClient() instanceof RaftRpcClient client) {
             Endpoint endpoint = PeerIds.of(MemberNames.of(member)).getEndpoint();
             client.keepConnectionForVotes(endpoint);
             client.keepConnection(endpoint);
+            peers.keepConnection(endpoint);
+            nodes.keepConnection(member.endpoint());
         }
     }
 

@@ -53,7 +53,7 @@ public interface Seat extends AutoCloseable {
     /** Whether its state has elements that outlast their sessions, other than those of caches. It may look at all. */
     boolean hasData();
 
-    /** Opens or keeps the connections that its replica would need to ask this member for its vote, and to lead it. */
+    /** Opens or keeps the connections that its replica would need to ask this member for its vote, to lead it, or to follow it. */
     void keepConnections(MemberId member);
 
     /** Whether its state has this session. */
