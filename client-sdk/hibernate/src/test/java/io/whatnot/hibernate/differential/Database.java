@@ -70,15 +70,18 @@ final class Database implements AutoCloseable {
 
     /** Deletes all rows of these tables, and lets generated ids begin at 1. */
     void empty(Collection<String> tables) {
-        String checks = SERVER.isEmpty()
-                ? "set referential_integrity %s"
-                : isPostgresql() ? "set session_replication_role = %s" : "set foreign_key_checks = %s";
-        execute(Stream.of(
-                        Stream.of(checks.formatted(isPostgresql() ? "replica" : "false")),
-                        tables.stream().map(table -> "delete from " + table),
-                        Stream.of(checks.formatted(isPostgresql() ? "origin" : "true")))
-                .flatMap(statements -> statements)
-                .toArray(String[]::new));
+        if (isPostgresql()) {
+            // After a delete, new rows would fill the gaps, and two databases could return them in different orders.
+            execute("truncate " + String.join(", ", tables) + " cascade");
+        } else {
+            String checks = SERVER.isEmpty() ? "set referential_integrity " : "set foreign_key_checks = ";
+            execute(Stream.of(
+                            Stream.of(checks + false),
+                            tables.stream().map(table -> "delete from " + table),
+                            Stream.of(checks + true))
+                    .flatMap(statements -> statements)
+                    .toArray(String[]::new));
+        }
         if (tables.contains("ByIdentity")) {
             execute(
                     "alter sequence numbers restart with 1",
