@@ -16,8 +16,14 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.redisson.Redisson;
@@ -40,7 +46,11 @@ public final class QuietInstance {
         /** Takes one lock a second for 30 minutes. */
         AGE,
         /** The longest time of a lock in 6 s, at 20 a second. */
-        SLOWEST
+        SLOWEST,
+        /** The locks of one worker in a second. */
+        ONE_WORKER,
+        /** The same of this instance's third of 64 workers. */
+        MANY_WORKERS
     }
 
     /** Each system has a class of its own, because the libraries of the others are absent. */
@@ -92,6 +102,8 @@ public final class QuietInstance {
 
     private final double memoryBefore = residentMebibytes();
     private final int threadsBefore = Thread.getAllStackTraces().size();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final int number;
     private final String folder;
     private final long secondMillis;
     private final Locks locks;
@@ -99,6 +111,7 @@ public final class QuietInstance {
 
     private QuietInstance(String system, int number, long secondMillis, String url, DataSource peers)
             throws IOException, SQLException {
+        this.number = number;
         this.folder = "/" + system + number + "/";
         this.secondMillis = secondMillis;
         this.locks = switch (system) {
@@ -142,7 +155,27 @@ public final class QuietInstance {
             case MEDIAN -> Double.toString(sortedMillis(100, secondMillis / 5)[50]);
             case AGE -> Double.toString(sortedMillis(30 * 60, secondMillis)[0]);
             case SLOWEST -> Double.toString(sortedMillis(120, Math.max(20, secondMillis / 20))[119]);
+            case ONE_WORKER -> Double.toString(locksPerSecond(1));
+            case MANY_WORKERS -> Double.toString(locksPerSecond(number == 0 ? 22 : 21));
         };
+    }
+
+    private double locksPerSecond(int workers) throws InterruptedException, ExecutionException {
+        long begun = System.nanoTime();
+        List<Callable<Long>> tasks = IntStream.range(0, workers)
+                .<Callable<Long>>mapToObj(worker -> () -> {
+                    long count = 0;
+                    for (; System.nanoTime() - begun < secondMillis * 1_000_000; count++) {
+                        locks.takeAndRelease(folder + worker);
+                    }
+                    return count;
+                })
+                .toList();
+        long count = 0;
+        for (Future<Long> ofWorker : threads.invokeAll(tasks)) {
+            count += ofWorker.get();
+        }
+        return count * 1e9 / (System.nanoTime() - begun);
     }
 
     private String idle() throws InterruptedException, IOException {

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,18 +47,52 @@ public final class QuietMain {
         QuietMain run = new QuietMain(args[2], List.of(args).contains("--quick"));
         Server.createTcpServer("-tcpPort", String.valueOf(QuietInstance.DATABASE_PORT), "-ifNotExists", "-tcpDaemon")
                 .start();
-        run.processes.start(
-                new ProcessBuilder("redis-server", "--port", String.valueOf(QuietInstance.REDIS_PORT), "--save", "")
-                        .redirectOutput(Redirect.DISCARD));
         run.start("whatnot", args[0]);
         run.start("release", args[1]);
-        run.start("redisson", jars(OF_REDISSON));
-        run.start("hazelcast", jars("/hazelcast/"));
-        run.start("advisory", jars("/postgresql/|/HikariCP/"));
-        run.start("table", jars("/postgresql/|/HikariCP/"));
-        run.measure(List.of(args).contains("--aged"));
+        if (List.of(args).contains("--busy")) {
+            run.measureBusy();
+        } else {
+            run.startPeers();
+            run.measure(List.of(args).contains("--aged"));
+        }
         run.print();
         System.exit(0);
+    }
+
+    private void startPeers() throws IOException {
+        processes.start(
+                new ProcessBuilder("redis-server", "--port", String.valueOf(QuietInstance.REDIS_PORT), "--save", "")
+                        .redirectOutput(Redirect.DISCARD));
+        start("redisson", jars(OF_REDISSON));
+        start("hazelcast", jars("/hazelcast/"));
+        start("advisory", jars("/postgresql/|/HikariCP/"));
+        start("table", jars("/postgresql/|/HikariCP/"));
+    }
+
+    /** The services take turns of a second. The first 60 of each warm it up. */
+    private void measureBusy() throws IOException, InterruptedException, SQLException {
+        System.err.println("Measuring the busy services ...");
+        Map<QuietService, Integer> leaders = new HashMap<>();
+        for (QuietService service : services) {
+            leaders.put(service, service.leader());
+        }
+        for (int round = isQuick ? 0 : -30; round < 11; round++) {
+            for (QuietService service : services) {
+                double[] rates = {
+                    service.rateOfOneWorkerAt(Objects.requireNonNull(leaders.get(service))), service.rateOfManyWorkers()
+                };
+                if (round >= 0) {
+                    note(
+                            service,
+                            List.of(rates),
+                            "locks a second of one worker in the leader's process",
+                            "the same of 64 workers in all three");
+                }
+            }
+        }
+        for (QuietService service : services) {
+            service.stop();
+        }
     }
 
     private void start(String system, String classPath) throws IOException {

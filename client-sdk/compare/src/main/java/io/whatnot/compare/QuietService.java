@@ -53,8 +53,23 @@ final class QuietService {
 
     void send(QuietInstance.Request request) throws IOException {
         for (Process instance : instances.values()) {
-            instance.outputWriter(UTF_8).append(request + "\n").flush();
+            send(instance, request);
         }
+    }
+
+    private static void send(Process instance, QuietInstance.Request request) throws IOException {
+        instance.outputWriter(UTF_8).append(request + "\n").flush();
+    }
+
+    double rateOfOneWorkerAt(int number) throws IOException {
+        Process instance = Objects.requireNonNull(instances.get(number));
+        send(instance, QuietInstance.Request.ONE_WORKER);
+        return answer(instance)[0];
+    }
+
+    double rateOfManyWorkers() throws IOException {
+        send(QuietInstance.Request.MANY_WORKERS);
+        return answers().stream().mapToDouble(figures -> figures[0]).sum();
     }
 
     List<double[]> answers() throws IOException {
@@ -91,7 +106,7 @@ final class QuietService {
     }
 
     /** This process asks, because the question would open connections in an instance. */
-    private int leader() throws SQLException, InterruptedException {
+    int leader() throws SQLException, InterruptedException {
         String secret;
         try (Connection connection = QuietInstance.peersOf(system).getConnection();
                 Statement statement = connection.createStatement();

@@ -13,7 +13,7 @@
  *
  * <ul>
  *   <li>Elastic instances use {@code lease(path)}. Three of them run with Java's default flags, and the workers are in
- *       one of them.
+ *       a follower.
  *   <li>etcd's lock service is called through jetcd.
  *   <li>In ZooKeeper a lock is an ephemeral node, and hand-overs use Curator's {@code InterProcessMutex}. Its 1,000
  *       watchers have 1,000 connections; in etcd and Whatnot they share three.
