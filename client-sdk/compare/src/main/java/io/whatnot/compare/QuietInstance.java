@@ -9,6 +9,7 @@ import io.whatnot.compare.clients.PostgresClients;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +51,9 @@ public final class QuietInstance {
         /** The locks of one worker in a second. */
         ONE_WORKER,
         /** The same of this instance's third of 64 workers. */
-        MANY_WORKERS
+        MANY_WORKERS,
+        /** The milliseconds for which Java has compiled so far. */
+        COMPILED
     }
 
     /** Each system has a class of its own, because the libraries of the others are absent. */
@@ -157,6 +160,8 @@ public final class QuietInstance {
             case SLOWEST -> Double.toString(sortedMillis(120, Math.max(20, secondMillis / 20))[119]);
             case ONE_WORKER -> Double.toString(locksPerSecond(1));
             case MANY_WORKERS -> Double.toString(locksPerSecond(number == 0 ? 22 : 21));
+            case COMPILED ->
+                Long.toString(ManagementFactory.getCompilationMXBean().getTotalCompilationTime());
         };
     }
 

@@ -12,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -69,30 +68,47 @@ public final class QuietMain {
         start("table", jars("/postgresql/|/HikariCP/"));
     }
 
-    /** The services take turns of a second. The first 60 of each warm it up. */
+    /** The services take turns of a second. */
     private void measureBusy() throws IOException, InterruptedException, SQLException {
-        System.err.println("Measuring the busy services ...");
-        Map<QuietService, Integer> leaders = new HashMap<>();
+        Map<QuietService, Integer> leaders = new LinkedHashMap<>();
         for (QuietService service : services) {
-            leaders.put(service, service.leader());
+            System.err.println("Warming " + service.system + " up ...");
+            int leader = service.leader();
+            leaders.put(service, leader);
+            warmUp(service, leader);
         }
-        for (int round = isQuick ? 0 : -30; round < 11; round++) {
-            for (QuietService service : services) {
-                double[] rates = {
-                    service.rateOfOneWorkerAt(Objects.requireNonNull(leaders.get(service))), service.rateOfManyWorkers()
-                };
-                if (round >= 0) {
-                    note(
-                            service,
-                            List.of(rates),
-                            "locks a second of one worker in the leader's process",
-                            "the same of 64 workers in all three");
-                }
+        for (int round = 0; round < 11; round++) {
+            for (Map.Entry<QuietService, Integer> each : leaders.entrySet()) {
+                note(
+                        each.getKey(),
+                        List.of(rates(each.getKey(), each.getValue())),
+                        "locks a second of one worker in the leader's process",
+                        "the same of 64 workers in all three");
             }
         }
         for (QuietService service : services) {
             service.stop();
         }
+    }
+
+    /** Until its compilers together work for less than a tenth of the time, but for at most five minutes. */
+    private void warmUp(QuietService service, int leader) throws IOException {
+        double compiled = 0;
+        for (int step = 0; step < (isQuick ? 1 : 30); step++) {
+            for (int round = 0; round < 5; round++) {
+                rates(service, leader);
+            }
+            double before = compiled;
+            compiled = service.sumOf(Request.COMPILED);
+            if (compiled - before < secondMillis) {
+                return;
+            }
+        }
+        System.err.println("Java is still compiling " + service.system + ".");
+    }
+
+    private static double[] rates(QuietService service, int leader) throws IOException {
+        return new double[] {service.rateOfOneWorkerAt(leader), service.sumOf(Request.MANY_WORKERS)};
     }
 
     private void start(String system, String classPath) throws IOException {

@@ -67,8 +67,8 @@ final class QuietService {
         return answer(instance)[0];
     }
 
-    double rateOfManyWorkers() throws IOException {
-        send(QuietInstance.Request.MANY_WORKERS);
+    double sumOf(QuietInstance.Request request) throws IOException {
+        send(request);
         return answers().stream().mapToDouble(figures -> figures[0]).sum();
     }
 
