@@ -9,6 +9,7 @@ import io.whatnot.core.protocol.v1.V1;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +71,20 @@ final class ClusterStartTest {
 
         cluster.clock.passMillis(10_000);
         assertThat(requests).allSatisfy(request -> assertThat(request).isCompleted());
+    }
+
+    @Test
+    void onlyTheOldestWaitSoLong() {
+        List<CompletableFuture<?>> requests =
+                Stream.<CompletableFuture<?>>generate(this::put).limit(2_000).toList();
+        waitsForSeconds(600);
+
+        cluster.clock.passMillis(6_000);
+
+        assertThat(requests.subList(0, 490)).noneMatch(CompletableFuture::isDone);
+        assertThat(requests.subList(500, 2_000)).allMatch(CompletableFuture::isCompletedExceptionally);
+        serves();
+        requests.subList(0, 490).forEach(cluster::await);
     }
 
     @Test

@@ -46,6 +46,9 @@ public final class RequestSender {
     /** The maximum number of normal calls in flight, enough to keep a node busy. */
     private static final int UNDER_WAY_MAX = 200;
 
+    /** So many of the oldest calls wait for the start of the own instance. It can take minutes, in which more might fill the heap. */
+    private static final int PATIENT_MAX = 500;
+
     /** What the session must know. Called under the client lock. */
     public interface Listener {
         /** Calls now go over a new connection. */
@@ -337,8 +340,9 @@ public final class RequestSender {
     private void sweep() {
         long now = context.nanoTime();
         boolean isServed = connections.isServed();
-        boolean isStarting = context.start().graceMillis() > 0;
+        int patient = context.start().graceMillis() > 0 ? PATIENT_MAX : 0;
         for (PendingCall call : calls()) {
+            boolean isStarting = patient-- > 0;
             // A rate limit ends a call only between its attempts, when the outcome is known.
             boolean isRetrying = call.state == State.UNDER_WAY && call.wasRefusedWith(ErrorCode.RATE_LIMITED);
             if (!call.givenUp

@@ -83,7 +83,7 @@ final class WaitReasons {
 
     private static String goesOn(long fenceMillis) {
         return ". The cluster goes on by itself when its record has not changed for "
-                + ReadableDuration.ofMillis(fenceMillis);
+                + ReadableDuration.ofMillis(fenceMillis) + ", and a recovery follows";
     }
 
     static String recordBehindDataWithoutFence(Knowledge known, @Nullable ClusterRecord record) {
