@@ -158,7 +158,7 @@ public final class Proposer {
     /** Proposes the cluster's initial feature level. */
     void found(int level) {
         foundingLevel.set(level);
-        drain();
+        tick();
     }
 
     /** How many requests wait to be put into an entry. */
@@ -222,11 +222,11 @@ public final class Proposer {
             sinks.add(next.sink);
             bytes += next.request.bytes().size();
         }
-        int founding = foundingLevel.getAndSet(0);
-        if (requests.isEmpty() && !tickWanted && founding == 0) {
+        if (requests.isEmpty() && !tickWanted) {
             return false;
         }
         tickWanted = false;
+        int founding = foundingLevel.getAndSet(0);
         underWay.incrementAndGet();
         // The clock is read after all requests of the batch were received; clients rely on this order.
         Entry entry = new Entry(clock.now(), requests, founding);
@@ -285,6 +285,7 @@ public final class Proposer {
 
         @Override
         public void failed() {
+            foundingLevel.compareAndSet(0, entry.foundingLevel()); // so that no later request comes before it
             while (answered < sinks.size()) {
                 // Increment first: a sink that throws must not prevent the remaining answers.
                 Answer.Sink next = sinks.get(answered++);

@@ -89,6 +89,20 @@ class ProposerTest {
         });
     }
 
+    /** A node that is the only voter leads a moment before its log takes entries. */
+    @Test
+    void theNextEntryCarriesAFoundingThatHasFailed() {
+        lead(1);
+        proposer.found(7);
+        log.failAll();
+        assertThat(log.underWay).isEmpty();
+
+        submit("a");
+
+        assertThat(((Proposer.Batch) log.underWay.remove().context()).entry().foundingLevel())
+                .isEqualTo(7);
+    }
+
     @Test
     void whatArrivesWhileEntriesAreUnderWayGoesTogether() {
         lead(1);
