@@ -68,6 +68,13 @@ final class Programs {
                                 : find(type, number, 2)))
                 .toList();
         List<Step> everything = Stream.concat(finds.stream(), selects.stream()).toList();
+        for (Class<?> type : family.types()) {
+            // Alone, because a session that has the entity already asks no cache for its natural id.
+            if (type.isAnnotationPresent(NaturalIdCache.class)) {
+                Visit alone = new Visit(0, "acme", "a", false, List.of(findByNaturalId(type, 1, 1)), End.COMMIT);
+                visits.addAll(List.of(alone, alone));
+            }
+        }
         visits.add(visit(false, finds, End.COMMIT).on(0));
         visits.add(visit(false, finds, End.COMMIT).on(0));
         for (int i = 0; i < VISITS; i++) {
