@@ -98,6 +98,7 @@ public final class QuietInstance {
         }
     }
 
+    @SuppressWarnings("LockNotBeforeTry") // nothing runs under the lock
     private static void takeAndRelease(Lock lock) {
         lock.lock();
         lock.unlock();
