@@ -27,6 +27,8 @@
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-cache</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-hibernate</artifactId><optional>true</optional></dependency>
+    <!-- Only caches that list tables use it. -->
+    <dependency><groupId>net.ttddyy</groupId><artifactId>datasource-proxy</artifactId></dependency>
 
     <!-- An application has these or not, in versions of its own. -->
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>${spring-boot.version}</version><optional>true</optional></dependency>

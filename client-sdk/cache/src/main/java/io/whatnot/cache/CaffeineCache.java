@@ -1,9 +1,11 @@
 package io.whatnot.cache;
 
 import com.github.benmanes.caffeine.cache.Cache;
+import io.whatnot.cache.internal.AdaptedCache;
 import io.whatnot.cache.internal.CacheCounts;
-import io.whatnot.cache.internal.DefaultReplicaLag;
 import io.whatnot.cache.internal.LoadQueue;
+import io.whatnot.cache.internal.Obstacle;
+import io.whatnot.cache.internal.Reason;
 import io.whatnot.client.internal.coherence.Announcement;
 import io.whatnot.client.internal.coherence.Coherence;
 import io.whatnot.client.internal.coherence.Entry;
@@ -20,13 +22,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the entries in Caffeine. No loader runs inside Caffeine, so a load blocks nothing but the threads that share it. */
-final class CaffeineCache<K, V extends @Nullable Object>
-        implements CoherentCache<K, V>, CacheCounts.Source, DefaultReplicaLag {
+final class CaffeineCache<K, V extends @Nullable Object> implements CoherentCache<K, V>, AdaptedCache {
     private final Cache<K, Entry<V>> entries;
     private final Loader<? super K, ? extends V> loader;
     final KeyHasher hasher;
@@ -40,6 +42,9 @@ final class CaffeineCache<K, V extends @Nullable Object>
 
     /** Until when reads wait for the start; null before the first of them. */
     private final AtomicReference<@Nullable Long> startDeadlineNanos = new AtomicReference<>();
+
+    /** How many announced changes each thread has open. */
+    private final ConcurrentMap<Thread, Integer> announced = new ConcurrentHashMap<>();
 
     private final CacheCounts counts = new CacheCounts();
     private final LongAdder loadsWithoutLease = new LongAdder();
@@ -77,7 +82,7 @@ final class CaffeineCache<K, V extends @Nullable Object>
     }
 
     private V getSlowly(K key, Loader<? super K, ? extends V> loader) {
-        Entry<V> entry = beginLoad(key, true);
+        Entry<V> entry = new Miss(key, true).begun;
         return entry == null ? load(key, loader) : loadOnce(key, loader, entry);
     }
 
@@ -103,7 +108,7 @@ final class CaffeineCache<K, V extends @Nullable Object>
 
     private Lookup<V> lookup(K key, boolean mayWait) {
         Entry<V> hit = hit(key);
-        return hit != null ? new Hit<>(hit) : new Miss(key, beginLoad(key, mayWait));
+        return hit != null ? new Hit<>(hit) : new Miss(key, mayWait);
     }
 
     private @Nullable Entry<V> hit(K key) {
@@ -132,20 +137,6 @@ final class CaffeineCache<K, V extends @Nullable Object>
             started.thenRun(latch::countDown);
             LoadQueue.await(latch, Duration.ofNanos(leftNanos));
         }
-    }
-
-    /** Returns null if the value must not be stored. The loader of a writer may see changes that are never committed. */
-    private @Nullable Entry<V> beginLoad(K key, boolean mayWait) {
-        KeyHash hash = hasher.hash(key);
-        long[] groups = hasher.groupsOf(key);
-        boolean isWriter = Caller.current().writer() != null;
-        missed(mayWait && !isWriter);
-        Entry<V> entry = isWriter ? null : coherence.beginLoad(hash, groups);
-        if (entry == null || !isReplicated(entry, System.nanoTime())) {
-            loadsWithoutLease.increment();
-            return null;
-        }
-        return entry;
     }
 
     /** Whether the replicas had the last write of the key at this time. */
@@ -199,9 +190,20 @@ final class CaffeineCache<K, V extends @Nullable Object>
 
     /** An outdated entry would replace the result of a later load. The lag may have been set during the load. */
     private void store(K key, Entry<V> entry, long beganNanos) {
-        if (!entry.isOutdated() && isReplicated(entry, beganNanos)) {
+        if (entry.isOutdated()) {
+            counts.unstored.count(Obstacle.WRITTEN);
+        } else if (!isReplicated(entry, beganNanos)) {
+            counts.unstored.count(Obstacle.REPLICA_LAG);
+        } else {
             entries.put(key, entry);
             counts.puts.increment();
+        }
+    }
+
+    @Override
+    public void discard(Lookup<?> lookup, Reason why) {
+        if (lookup instanceof CaffeineCache<?, ?>.Miss miss) {
+            miss.discard(why);
         }
     }
 
@@ -265,7 +267,12 @@ final class CaffeineCache<K, V extends @Nullable Object>
 
     @Override
     public Change announceChange() {
-        return new Announced(coherence.announce());
+        return new Announced();
+    }
+
+    @Override
+    public void stayRegistered() {
+        coherence.stayRegistered();
     }
 
     private Writer writer() {
@@ -279,6 +286,10 @@ final class CaffeineCache<K, V extends @Nullable Object>
     }
 
     WriteSet addTo(WriteSet writes, CacheKeys items) {
+        // The announcement of another thread says nothing of how this one makes its changes.
+        if (items.size() > 0 && !announced.containsKey(Thread.currentThread())) {
+            stayRegistered();
+        }
         if (items.equals(CacheKeys.ALL)) {
             entries.invalidateAll();
         }
@@ -322,7 +333,15 @@ final class CaffeineCache<K, V extends @Nullable Object>
         }
     }
 
-    private record Announced(Announcement announcement) implements Change {
+    private final class Announced implements Change {
+        private final Announcement announcement = coherence.announce();
+        private final Thread thread = Thread.currentThread();
+        private final AtomicBoolean isClosed = new AtomicBoolean();
+
+        Announced() {
+            announced.merge(thread, 1, Integer::sum);
+        }
+
         @Override
         public CompletableFuture<Void> known() {
             return announcement.known();
@@ -330,7 +349,10 @@ final class CaffeineCache<K, V extends @Nullable Object>
 
         @Override
         public void close() {
-            announcement.end();
+            if (!isClosed.getAndSet(true)) {
+                announced.computeIfPresent(thread, (same, open) -> open == 1 ? null : open - 1);
+                announcement.end();
+            }
         }
     }
 
@@ -366,14 +388,38 @@ final class CaffeineCache<K, V extends @Nullable Object>
 
     private final class Miss implements Lookup<V> {
         private final K key;
-        private final long beganNanos = System.nanoTime();
-        private final @Nullable Entry<V> begun;
-        private final AtomicReference<@Nullable Entry<V>> unfilled;
+        private final long beganNanos;
 
-        Miss(K key, @Nullable Entry<V> entry) {
+        /** Null if the value must not be stored. */
+        private final @Nullable Entry<V> begun;
+
+        /** Why it must not. */
+        private final Obstacle obstacle;
+
+        private final AtomicBoolean hasEnded = new AtomicBoolean();
+
+        /** The loader of a writer may see changes that are never committed. */
+        Miss(K key, boolean mayWait) {
+            KeyHash hash = hasher.hash(key);
+            long[] groups = hasher.groupsOf(key);
+            boolean isWriter = Caller.current().writer() != null;
+            missed(mayWait && !isWriter);
+            Entry<V> entry = isWriter ? null : coherence.beginLoad(hash, groups);
             this.key = key;
-            this.begun = entry;
-            this.unfilled = new AtomicReference<>(entry);
+            this.beganNanos = System.nanoTime();
+            this.begun = entry != null && isReplicated(entry, beganNanos) ? entry : null;
+            this.obstacle = !coherence.mayServe()
+                    ? Obstacle.NO_CLUSTER
+                    : entry == null ? Obstacle.WRITTEN : Obstacle.REPLICA_LAG;
+            if (begun == null) {
+                loadsWithoutLease.increment();
+            }
+        }
+
+        void discard(Reason why) {
+            if (!hasEnded.getAndSet(true)) {
+                counts.unstored.count(begun == null ? obstacle : coherence.mayServe() ? why : Obstacle.NO_CLUSTER);
+            }
         }
 
         @Override
@@ -388,16 +434,16 @@ final class CaffeineCache<K, V extends @Nullable Object>
 
         @Override
         public void store(V value) {
-            Entry<V> entry = unfilled.getAndSet(null);
-            if (entry != null) {
-                CaffeineCache.this.store(key, entry.fill(value), beganNanos);
+            if (begun == null) {
+                discard(obstacle);
+            } else if (!hasEnded.getAndSet(true)) {
+                CaffeineCache.this.store(key, begun.fill(value), beganNanos);
             }
         }
 
         @Override
         public boolean canStore() {
-            Entry<V> entry = unfilled.get();
-            return entry != null && entry.isCurrent() && isReplicated(entry, beganNanos);
+            return begun != null && !hasEnded.get() && begun.isCurrent() && isReplicated(begun, beganNanos);
         }
 
         @Override

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * replica, unless you set its {@linkplain Builder#replicaLag lag}.
  *
  * <p><b>A writer that fails leaves no stale value beyond its session.</b> A process repeats a failed invalidation until it succeeds.
- * During a change and for under two seconds after it, it is known as a writer of the cache. If its session then ends, other than by an
+ * During a change and for under two seconds after it, it is known as a writer of the cache, and for good once it has invalidated
+ * without an {@linkplain #announceChange announcement}. If its session then ends, other than by an
  * orderly close of a client that has invalidated all its changes, all processes drop the cache.
  *
  * <p>A writer sends the hash of its key's {@linkplain KeyText text} to all readers, and waits for their answers. A process serves entries
@@ -95,7 +96,8 @@ public interface CoherentCache<K, V extends @Nullable Object> {
     <E extends Exception> void updateAll(Collection<? extends K> keys, Action<E> action) throws E, InterruptedException;
 
     /**
-     * Makes all processes drop a key whose data has been changed already. An interrupt does not end the call, and stays set.
+     * Makes all processes drop a key whose data has been changed already. An interrupt does not end the call, and stays set. Unless the
+     * calling thread has {@linkplain #announceChange announced} the change, any later crash of this process empties the cache in all others.
      *
      * @throws WhatnotException if it has failed. This process has dropped the key, and keeps trying; until then, others may serve the
      *     old value
@@ -118,12 +120,21 @@ public interface CoherentCache<K, V extends @Nullable Object> {
      * if it has 1,000 such calls running; the process keeps trying then, too. Cancelling the future stops nothing.
      */
     default CompletableFuture<Void> invalidateAllAsync(Collection<? extends K> keys) {
-        return CompletableFuture.runAsync(() -> invalidateAll(keys));
+        return inOwnThread(() -> invalidateAll(keys));
     }
 
     /** Like {@link #invalidateAllAsync(Collection)}, for all keys. */
     default CompletableFuture<Void> invalidateAllAsync() {
-        return CompletableFuture.runAsync(this::invalidateAll);
+        return inOwnThread(this::invalidateAll);
+    }
+
+    /** All threads of the common pool may be waiting for this invalidation. */
+    private static CompletableFuture<Void> inOwnThread(Runnable invalidation) {
+        return CompletableFuture.runAsync(invalidation, task -> {
+            Thread thread = new Thread(task, "whatnot-invalidation");
+            thread.setDaemon(true);
+            thread.start();
+        });
     }
 
     /**

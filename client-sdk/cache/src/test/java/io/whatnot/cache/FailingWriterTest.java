@@ -182,4 +182,54 @@ final class FailingWriterTest extends Processes {
         CoherentCache.in(proxy, "/products").build().update(KEY, () -> change(KEY));
         assertThat(reader.get(KEY)).isEqualTo("new");
     }
+
+    /** The reader's cache has the old value, and the writer has been idle for longer than an ordinary one stays registered. */
+    private void idle() {
+        for (int i = 0; i < 10; i++) {
+            cluster.pass(Duration.ofMillis(500));
+        }
+        until(() -> reader.get(KEY).equals(reader.getIfPresent(KEY)));
+    }
+
+    @Test
+    void aWriterThatHasInvalidatedWithoutAnnouncingStaysRegisteredAlsoInLaterSessions() throws Exception {
+        try (CoherentCache.Change ofThisThread = announced()) {
+            inThread(() -> {
+                        writer.invalidate(NEIGHBOUR);
+                        return ofThisThread;
+                    })
+                    .get();
+        }
+        idle();
+        Object first = writers();
+        cluster.expire(writerClient);
+        passUntil(() -> writers().size() == 1 && !writers().equals(first));
+        idle();
+
+        change(KEY);
+        cluster.pause(writerClient);
+
+        passUntil(() -> reader.get(KEY).equals("new"));
+    }
+
+    @Test
+    void suchAWriterStillClosesInOrder() throws Exception {
+        writer.invalidate(NEIGHBOUR);
+        idle();
+
+        writerClient.close();
+
+        awaitEventsOfReader();
+        assertThat(reader.getIfPresent(KEY)).isEqualTo("old");
+    }
+
+    @Test
+    void otherWritersDoNotStayRegistered() throws Exception {
+        writer.update(NEIGHBOUR, () -> change(NEIGHBOUR));
+        CoherentCache.Change change = announced();
+        writer.invalidate(NEIGHBOUR);
+        change.close();
+
+        passUntil(() -> writers().isEmpty());
+    }
 }

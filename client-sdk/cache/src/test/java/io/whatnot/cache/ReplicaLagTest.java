@@ -3,7 +3,7 @@ package io.whatnot.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.whatnot.cache.internal.DefaultReplicaLag;
+import io.whatnot.cache.internal.AdaptedCache;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -68,11 +68,11 @@ final class ReplicaLagTest extends Processes {
         CoherentCache.Lookup<String> running = reader.lookup(NEIGHBOUR);
 
         reader.get(KEY, key -> {
-            ((DefaultReplicaLag) reader).defaultReplicaLag(LONG);
+            ((AdaptedCache) reader).defaultReplicaLag(LONG);
             return "old";
         });
         running.store("old");
-        ((DefaultReplicaLag) explicit).defaultReplicaLag(LONG);
+        ((AdaptedCache) explicit).defaultReplicaLag(LONG);
         explicit.get(KEY);
 
         assertThat(reader.stats().size()).isZero();

@@ -7,6 +7,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.whatnot.hibernate.Model.Note;
 import io.whatnot.hibernate.Model.Product;
 import io.whatnot.hibernate.Model.Shelf;
+import io.whatnot.hibernate.internal.CoherentRegionFactory;
 import jakarta.persistence.LockModeType;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.engine.spi.LoadQueryInfluencers;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -230,5 +232,26 @@ final class CachedLoadsTest extends TwoInstances {
                             return price(session);
                         }))
                         .isFalse());
+    }
+
+    @Test
+    void aRegionCountsItsUnstoredLoadsByReason() {
+        reader.inTransaction(session -> product(session, 2));
+        reader.inTransaction(session -> session.createNativeQuery("select * from Product where id = 1", Product.class)
+                .list());
+        try (Session session = reader.openSession()) {
+            session.beginTransaction();
+            product(session, 1);
+            session.getTransaction().rollback();
+        }
+        reader.inTransaction(session -> session.createQuery("select current_timestamp from Product", Object.class)
+                .setCacheable(true)
+                .list());
+
+        CoherentRegionFactory cache = (CoherentRegionFactory)
+                ((SessionFactoryImplementor) reader).getCache().getRegionFactory();
+        assertThat(cache.regions())
+                .flatMap(region -> region.counts().unstored.byLabel().keySet())
+                .contains("native-query", "rolled-back", "changing-query");
     }
 }

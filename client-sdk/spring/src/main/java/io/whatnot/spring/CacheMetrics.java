@@ -5,7 +5,6 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.whatnot.cache.CoherentCache.Stats;
-import io.whatnot.cache.internal.CacheCounts;
 import io.whatnot.spring.cache.NamedCache;
 import java.util.function.ToDoubleFunction;
 import org.springframework.beans.factory.BeanFactoryUtils;
@@ -25,7 +24,7 @@ final class CacheMetrics implements MeterBinder {
                 .forEach((bean, manager) -> manager.forEachCache(cache -> {
                     bind(cache, registry);
                     new StandardCacheMeters(
-                                    (CacheCounts.Source) cache.entries(),
+                                    cache.core().adapted(),
                                     cache.name(),
                                     bean.replaceFirst("(?i)(?<=.)cacheManager$", ""))
                             .bindTo(registry);

@@ -3,11 +3,15 @@ package io.whatnot.spring;
 import io.whatnot.cache.CoherentCache;
 import io.whatnot.client.Namespace;
 import io.whatnot.spring.cache.GroupExpression;
+import io.whatnot.spring.tables.TableCaches;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -33,11 +37,14 @@ record CacheProperties(
         @Nullable Duration replicaLag, // Replicas reads it, because Hibernate's cache needs it without this bean
         @DefaultValue Options defaults,
         @DefaultValue Map<String, Options> caches) {
+    /** For the changes that do not pass the data source. */
+    private static final Duration EXPIRY_WITH_TABLES = Duration.ofMinutes(5);
+
     /**
      * The options of a cache.
      *
      * @param maximumSize The most entries in each process. Default: 10000.
-     * @param expireAfterWrite How long after its load an entry is dropped. Default: never.
+     * @param expireAfterWrite How long after its load an entry is dropped. Default: never, or 5m with tables.
      * @param expireAfterAccess How long after its last use an entry is dropped. Default: never.
      * @param readWait How long the first reads wait for the cache to start, so that they can store their values. Default: 50ms.
      * @param writeWait How long an eviction waits for other processes. Default: 1m.
@@ -45,6 +52,9 @@ record CacheProperties(
      * @param replicaLag The largest lag of the replicas that its loaders read. Default: whatnot.cache.replica-lag.
      * @param groupBy An expression on the key that names its group, such as [0] for the first of several arguments. Default: none.
      * @param storeByCopy Whether values are kept serialized, so that each reader gets a copy. Default: false.
+     * @param cacheAside Whether a put after a miss of that key on the same thread stores the value, instead of evicting it. Default: false.
+     * @param tables The tables that the cache's values come from. Each change of them through the DataSource empties the cache, and
+     *     expire-after-write defaults to 5m. Only for single caches. Default: none.
      */
     record Options(
             @Nullable Long maximumSize,
@@ -55,7 +65,9 @@ record CacheProperties(
             @Nullable Duration readerTimeout,
             @Nullable Duration replicaLag,
             @Nullable String groupBy,
-            @Nullable Boolean storeByCopy) {
+            @Nullable Boolean storeByCopy,
+            @Nullable Boolean cacheAside,
+            @Nullable List<String> tables) {
         private void applyTo(CoherentCache.Builder<Object> builder, String prefix) {
             set(prefix + ".maximum-size", maximumSize, builder::maximumSize);
             set(prefix + ".expire-after-write", expireAfterWrite, builder::expireAfterWrite);
@@ -88,18 +100,28 @@ record CacheProperties(
      *
      * @throws WrongPropertyException if a value breaks a rule
      */
-    CoherentCacheManager managerIn(Namespace namespace, List<String> moreNames) {
+    CoherentCacheManager managerIn(Namespace namespace, List<String> moreNames, @Nullable TableCaches tables) {
         if (cachesMax < 1) {
             throw new WrongPropertyException(
                     "whatnot.cache.caches-max is " + cachesMax + ", but must be at least 1",
                     "Raise it, or leave it out for the default.");
+        }
+        if (defaults.tables() != null) {
+            throw new WrongPropertyException(
+                    "whatnot.cache.defaults.tables is set, but each cache needs its own list",
+                    "Set whatnot.cache.caches.NAME.tables for each cache that should follow tables.");
         }
         // Caches are built at their first use, but a wrong option must stop the start.
         defaults.applyTo(CoherentCache.in(namespace, "/caches/*"), "whatnot.cache.defaults");
         caches.keySet().forEach(name -> applyTo(name, CoherentCache.in(namespace, KeyPath.below("/caches", name))));
         CoherentCacheManager manager = new CoherentCacheManager(namespace, cachesMax, this::applyTo);
         Options.set("whatnot.cache.waiting-max", waitingMax, manager::waitingMax);
-        manager.storeByCopy(this::storesByCopy);
+        manager.storeByCopy(name -> isOn(name, Options::storeByCopy));
+        manager.cacheAside(name -> isOn(name, Options::cacheAside));
+        if (tables != null) {
+            Set<String> withTables = tablesByCache().keySet();
+            manager.guardReads(name -> tables.guardOf(name, withTables.contains(name)));
+        }
         Stream.concat(caches.keySet().stream(), moreNames.stream())
                 .filter(name -> !name.isEmpty())
                 .distinct()
@@ -108,14 +130,37 @@ record CacheProperties(
         return manager;
     }
 
-    private boolean storesByCopy(String name) {
-        Boolean own = caches.getOrDefault(name, defaults).storeByCopy();
-        return own != null ? own : Objects.requireNonNullElse(defaults.storeByCopy(), false);
+    private boolean isOn(String name, Function<Options, @Nullable Boolean> option) {
+        Boolean own = option.apply(caches.getOrDefault(name, defaults));
+        return own != null ? own : Objects.requireNonNullElse(option.apply(defaults), false);
+    }
+
+    /** The tables of each cache that has some, as they were written. */
+    Map<String, List<String>> tablesByCache() {
+        Map<String, List<String>> all = new LinkedHashMap<>();
+        caches.forEach((name, options) -> {
+            List<String> tables = Objects.requireNonNullElse(options.tables(), List.<String>of()).stream()
+                    .flatMap(list -> Stream.of(list.split(","))) // an element of a YAML list may have several too
+                    .map(String::strip)
+                    .filter(table -> !table.isEmpty())
+                    .toList();
+            if (!tables.isEmpty()) {
+                all.put(name, tables);
+            } else if (options.tables() != null) {
+                throw new WrongPropertyException(
+                        "whatnot.cache.caches." + name + ".tables is empty",
+                        "Name the tables that the cache's values come from, or remove the property and evict by hand.");
+            }
+        });
+        return all;
     }
 
     private void applyTo(String name, CoherentCache.Builder<Object> builder) {
-        defaults.applyTo(builder, "whatnot.cache.defaults");
         Options own = caches.get(name);
+        if (own != null && own.tables() != null) {
+            builder.expireAfterWrite(EXPIRY_WITH_TABLES);
+        }
+        defaults.applyTo(builder, "whatnot.cache.defaults");
         if (own != null) {
             own.applyTo(builder, "whatnot.cache.caches." + name);
         }

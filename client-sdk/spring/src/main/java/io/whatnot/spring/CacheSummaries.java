@@ -16,7 +16,8 @@ final class CacheSummaries {
         List<Map<String, Object>> all = new ArrayList<>();
         BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, CoherentCacheManager.class)
                 .forEach((bean, manager) -> manager.caches()
-                        .forEach(cache -> all.add(of(bean, cache.name(), (CacheCounts.Source) cache.entries()))));
+                        .forEach(cache ->
+                                all.add(of(bean, cache.name(), cache.core().adapted()))));
         if (beans.containsBean("whatnotSecondLevelCaches")) {
             beans.getBean(SecondLevelCaches.class)
                     .regions()
@@ -32,6 +33,8 @@ final class CacheSummaries {
         summary.put("size", cache.size());
         summary.put("hits", cache.counts().hits.sum());
         summary.put("misses", cache.counts().misses.sum());
+        summary.put("stored", cache.counts().puts.sum());
+        summary.put("unstored", cache.counts().unstored.byLabel());
         return summary;
     }
 }

@@ -8,8 +8,8 @@ import org.springframework.core.Ordered;
 import org.springframework.core.PriorityOrdered;
 
 /**
- * Lets a {@link CoherentCacheManager} see when an annotated method begins and ends. The starter has this bean. Without Spring Boot,
- * declare it in a static {@code @Bean} method.
+ * Lets a {@link CoherentCacheManager} see when an annotated method begins and ends. The starter and {@link EnableCoherentCaching} have
+ * this bean. To declare it yourself, use a static {@code @Bean} method.
  *
  * <p>With it, a method that evicts does not run while its process is cut off, {@code beforeInvocation} evicts again after the method,
  * futures and publishers wait for their evictions without blocking, and reactive transactions are seen. It works with Spring's proxies,

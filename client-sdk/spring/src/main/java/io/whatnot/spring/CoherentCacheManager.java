@@ -1,12 +1,13 @@
 package io.whatnot.spring;
 
 import io.whatnot.cache.CoherentCache;
-import io.whatnot.cache.internal.DefaultReplicaLag;
 import io.whatnot.cache.internal.WaitLimit;
 import io.whatnot.client.Namespace;
+import io.whatnot.client.internal.base.ClassPath;
 import io.whatnot.spring.cache.Adapter;
 import io.whatnot.spring.cache.CacheAnnotations;
 import io.whatnot.spring.cache.NamedCache;
+import io.whatnot.spring.cache.ReadGuard;
 import io.whatnot.spring.cache.SpringKeyText;
 import io.whatnot.spring.cache.SpringTransactions;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +39,9 @@ import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
  * that was loaded before it. The cache of a name is at {@code /caches/NAME}. Null is a value like any other.
  *
  * <p><b>Only loads store values:</b> {@code @Cacheable}, and the methods of {@link Cache} that take a loader. {@code @CachePut}, {@code
- * put} and {@code putIfAbsent} evict the key in all processes, because nothing proves that their value is the latest. A call returns,
+ * put} and {@code putIfAbsent} evict the key in all processes, because nothing proves that their value is the latest; but see {@link #cacheAside}. A call returns,
  * and its future or publisher completes, when its evictions are done. Reads of futures and publishers never block, so they store
- * nothing until the cache has started. Without Spring Boot, also declare a {@link CoherentCacheAdvice}.
+ * nothing until the cache has started. Without Spring Boot, use {@link EnableCoherentCaching}.
  *
  * <p><b>Failures</b> go to the application's {@link CacheErrorHandler}, as a {@link io.whatnot.client.WhatnotException}. A process that
  * knows that its evictions would fail tells that before the commit, so the default handler rolls the change back. An eviction that
@@ -48,7 +50,7 @@ import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
  * <p><b>In a transaction,</b> evictions run together at its end, also after a rollback. Until then its thread does not read these keys from the
  * cache. Loaded values are stored after the commit, if no eviction can have come since the transaction began. The manager learns that
  * time from the transaction managers that are beans; in other transactions, and in reactive ones, it stores nothing.
- * The same holds for a persistence context that outlasts transactions ({@code spring.jpa.open-in-view}), whose age the starter takes from
+ * The same holds for a persistence context that outlasts transactions ({@code spring.jpa.open-in-view}), whose age a {@link RequestStartFilter} takes from
  * the web request. Under {@code SUPPORTS} or {@code NOT_SUPPORTED} without a transaction, and inside a transaction of another manager, it
  * stores nothing. If loaders read from replicas, set {@link CoherentCache.Builder#replicaLag} in the options.
  *
@@ -69,6 +71,13 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
     private final Map<String, NamedCache> caches = new ConcurrentHashMap<>();
     private final List<Consumer<NamedCache>> listeners = new ArrayList<>();
     private Predicate<String> storesByCopy = name -> false;
+    private Predicate<String> isCacheAside = name -> false;
+    private @Nullable Function<String, ReadGuard> guards;
+
+    /** Taken now, because the first user of a cache may be a thread of the common pool, which has another. */
+    private final ClassLoader classes =
+            Objects.requireNonNullElseGet(ClassPath.contextLoader(), ClassLoader::getSystemClassLoader);
+
     private Duration defaultReplicaLag = Duration.ZERO;
     private @Nullable BeanFactory beans;
 
@@ -103,11 +112,36 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
      * @throws IllegalStateException if a cache was used already
      */
     public synchronized void storeByCopy(Predicate<String> names) {
+        requireUnused("storeByCopy");
+        storesByCopy = Objects.requireNonNull(names, "names must not be null");
+    }
+
+    /**
+     * Lets the caches with these names be filled by hand. A {@code put} then counts as a load if its thread has missed that key within the
+     * last minute, in the same web request and transaction. The value is stored unless the key was evicted since that miss. Such a put evicts
+     * nothing in other processes, so call {@code evict} after you have changed the data. Any other put evicts, as in all caches.
+     *
+     * @throws IllegalStateException if a cache was used already
+     */
+    public synchronized void cacheAside(Predicate<String> names) {
+        requireUnused("cacheAside");
+        isCacheAside = Objects.requireNonNull(names, "names must not be null");
+    }
+
+    synchronized void guardReads(Function<String, ReadGuard> byName) {
+        requireUnused("guardReads");
+        guards = byName;
+    }
+
+    synchronized boolean hasGuards() {
+        return guards != null;
+    }
+
+    private void requireUnused(String call) {
         if (!caches.isEmpty()) {
             throw new IllegalStateException(
-                    "call storeByCopy before the first use of a cache; " + caches.keySet() + " exist");
+                    "call " + call + " before the first use of a cache; " + caches.keySet() + " exist");
         }
-        storesByCopy = Objects.requireNonNull(names, "names must not be null");
     }
 
     /**
@@ -129,7 +163,7 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
     }
 
     private void passLagTo(NamedCache cache) {
-        ((DefaultReplicaLag) cache.entries()).defaultReplicaLag(defaultReplicaLag);
+        cache.core().adapted().defaultReplicaLag(defaultReplicaLag);
     }
 
     WaitLimit waitLimit() {
@@ -151,8 +185,12 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
      */
     @Override
     public Cache getCache(String name) {
+        return named(name).handle();
+    }
+
+    NamedCache named(String name) {
         NamedCache cache = caches.get(name);
-        return (cache != null ? cache : create(name)).handle();
+        return cache != null ? cache : create(name);
     }
 
     private synchronized NamedCache create(String name) {
@@ -165,11 +203,24 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
                     + cachesMax + " caches already. Put what varies into the keys instead of the names, or raise"
                     + " whatnot.cache.caches-max (cachesMax of the CoherentCacheManager)");
         }
-        NamedCache cache = new NamedCache(name, build(name), storesByCopy.test(name), shared);
+        NamedCache cache = new NamedCache(
+                name,
+                build(name),
+                new NamedCache.Options(
+                        storesByCopy.test(name) ? applicationsClasses() : null,
+                        isCacheAside.test(name),
+                        guards == null ? ReadGuard.NONE : guards.apply(name)),
+                shared);
         passLagTo(cache);
         caches.put(name, cache);
         listeners.forEach(listener -> listener.accept(cache));
         return cache;
+    }
+
+    private ClassLoader applicationsClasses() {
+        ClassLoader ofBeans =
+                beans instanceof ConfigurableListableBeanFactory factory ? factory.getBeanClassLoader() : null;
+        return ofBeans != null ? ofBeans : classes;
     }
 
     private CoherentCache<Object, ValueWrapper> build(String name) {
@@ -217,8 +268,8 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
             if (found.lackAdvice()) {
                 LoggerFactory.getLogger(CoherentCacheManager.class)
                         .warn("coherent caches don't see when annotated methods begin and end, so beforeInvocation and"
-                                + " reactive transactions can leave stale values. Declare a CoherentCacheAdvice in a static"
-                                + " @Bean method, and let @EnableCaching use proxies");
+                                + " reactive transactions can leave stale values. Use @EnableCoherentCaching, or declare a CoherentCacheAdvice in a static"
+                                + " @Bean method and let @EnableCaching use proxies");
             }
         }
     }

@@ -3,6 +3,7 @@ package io.whatnot.spring;
 import static io.whatnot.spring.ElasticProperties.checked;
 
 import io.whatnot.client.Peers;
+import io.whatnot.spring.tables.WrappedDataSource;
 import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -81,7 +82,7 @@ public record JdbcProperties(
                             + " Peers.jdbc(dataSource). In a test without a database, set whatnot.endpoints=local.");
         }
         beans.getBeanProvider(Migrated.class).getIfAvailable();
-        Peers.Jdbc all = Peers.jdbc(database);
+        Peers.Jdbc all = Peers.jdbc(WrappedDataSource.original(database));
         Peers.Jdbc inTable = table == null ? all : checked("peers.table", () -> all.table(table));
         Peers.Jdbc atHost = host == null ? inTable : checked("peers.host", () -> inTable.host(host));
         Peers.Jdbc fenced =

@@ -1,5 +1,6 @@
 package io.whatnot.spring;
 
+import io.whatnot.client.internal.base.ClassPath;
 import java.sql.Driver;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -70,7 +71,7 @@ record PeersUrlProperties(
         static DataSource dataSource(String url, Properties login) {
             try {
                 // In a web container, the drivers of the application register only when they are loaded.
-                ServiceLoader.load(Driver.class).forEach(driver -> {});
+                ServiceLoader.load(Driver.class, ClassPath.contextLoader()).forEach(driver -> {});
                 return new SimpleDriverDataSource(DriverManager.getDriver(url), url, login);
             } catch (SQLException e) {
                 throw new WrongPropertyException(

@@ -199,7 +199,7 @@ final class SecondLevelCaches implements BeanPostProcessor, SmartInitializingSin
         static List<Region> of(String unit, CacheImplementor cache) {
             List<Region> all = new ArrayList<>();
             ((CoherentRegionFactory) cache.getRegionFactory())
-                    .domainRegions()
+                    .regions()
                     .forEach(region -> all.add(new Region(unit, region.getName(), region)));
             return all;
         }

@@ -1,17 +1,21 @@
 package io.whatnot.spring;
 
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.cache.CacheMeterBinder;
 import io.whatnot.cache.internal.CacheCounts;
+import java.util.concurrent.atomic.LongAdder;
 
-/** Micrometer's {@code cache.*} meters, with the tags that Spring Boot gives them for other providers. */
+/** Micrometer's {@code cache.*} meters, with the tags that Spring Boot gives them for other providers, and the unstored loads. */
 final class StandardCacheMeters extends CacheMeterBinder<CacheCounts.Source> {
     private final CacheCounts counts;
+    private final Tags tags;
 
     StandardCacheMeters(CacheCounts.Source cache, String name, String manager) {
         super(cache, name, Tags.of("cache.manager", manager, "name", name));
         this.counts = cache.counts();
+        this.tags = Tags.of("cache", name, "cache.manager", manager, "name", name);
     }
 
     @Override
@@ -41,5 +45,12 @@ final class StandardCacheMeters extends CacheMeterBinder<CacheCounts.Source> {
     }
 
     @Override
-    protected void bindImplementationSpecificMetrics(MeterRegistry registry) {}
+    protected void bindImplementationSpecificMetrics(MeterRegistry registry) {
+        counts.unstored.forEachReason(
+                (reason, count) -> FunctionCounter.builder("whatnot.cache.unstored", count, LongAdder::sum)
+                        .tags(tags)
+                        .tag("reason", reason)
+                        .description("Loads whose values were not stored")
+                        .register(registry));
+    }
 }

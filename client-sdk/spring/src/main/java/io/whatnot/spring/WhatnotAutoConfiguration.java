@@ -104,7 +104,10 @@ public class WhatnotAutoConfiguration {
 
     @Bean
     static SmartInitializingSingleton whatnotCacheCheck(Environment environment, ListableBeanFactory beans) {
-        return () -> WhatnotCacheAutoConfiguration.requireBuiltIn(environment, beans);
+        return () -> {
+            WhatnotCacheAutoConfiguration.requireBuiltIn(environment, beans);
+            WhatnotCacheAutoConfiguration.warnOfIgnoredTables(environment);
+        };
     }
 
     /** It has the name and the type of the bean that it replaces. */

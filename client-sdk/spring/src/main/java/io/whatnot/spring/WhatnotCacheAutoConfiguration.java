@@ -2,8 +2,10 @@ package io.whatnot.spring;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.whatnot.client.Namespace;
-import io.whatnot.spring.cache.RequestStartFilter;
+import io.whatnot.spring.tables.TableCaches;
 import java.util.List;
+import java.util.Map;
+import org.slf4j.LoggerFactory;
 import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -50,11 +52,14 @@ public class WhatnotCacheAutoConfiguration {
     }
 
     static boolean isEnabledIn(Environment environment) {
-        String type = environment.getProperty("spring.cache.type", "");
         return Binder.get(environment)
                         .bind("whatnot.cache.enabled", Boolean.class)
                         .orElseGet(() -> false)
-                && !type.strip().equalsIgnoreCase("none");
+                && !isTurnedOff(environment);
+    }
+
+    private static boolean isTurnedOff(Environment environment) {
+        return environment.getProperty("spring.cache.type", "").strip().equalsIgnoreCase("none");
     }
 
     /** AOT evaluates conditions in the build. A property that is set only later would leave the application with local caches. */
@@ -66,6 +71,32 @@ public class WhatnotCacheAutoConfiguration {
                     "whatnot.cache.enabled is true, but was not when the application was built with AOT, so its caches"
                             + " would not be coherent",
                     "Set whatnot.cache.enabled=true in the build too, for example in application.properties.");
+        }
+    }
+
+    /** Whether any cache has the option. It needs no optional module. */
+    static boolean listsTables(Environment environment) {
+        return Binder.get(environment)
+                .bind("whatnot.cache.caches", Bindable.mapOf(String.class, Object.class))
+                .orElseGet(Map::of)
+                .values()
+                .stream()
+                .anyMatch(WhatnotCacheAutoConfiguration::hasTables);
+    }
+
+    private static boolean hasTables(Object options) {
+        return options instanceof Map<?, ?> map
+                && map.entrySet().stream()
+                        .anyMatch(option -> String.valueOf(option.getKey()).equalsIgnoreCase("tables")
+                                || hasTables(option.getValue()));
+    }
+
+    /** The application has no evictions of its own for such a cache. */
+    static void warnOfIgnoredTables(Environment environment) {
+        if (!isEnabledIn(environment) && !isTurnedOff(environment) && listsTables(environment)) {
+            LoggerFactory.getLogger(WhatnotCacheAutoConfiguration.class)
+                    .warn(
+                            "A cache below whatnot.cache.caches lists tables, but whatnot.cache.enabled is not true, so no change of these tables evicts anything. Set whatnot.cache.enabled=true, or turn caching off with spring.cache.type=none.");
         }
     }
 
@@ -83,7 +114,7 @@ public class WhatnotCacheAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = MODULE)
     @EnableConfigurationProperties(CacheProperties.class)
-    @Import(Replicas.class)
+    @Import({Replicas.class, TablesConfiguration.class})
     static class WithModule {
         @Bean
         static DataSourceWatch whatnotDataSourceWatch(
@@ -104,7 +135,10 @@ public class WhatnotCacheAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(CacheManager.class)
         CoherentCacheManager cacheManager(
-                ObjectProvider<Namespace> namespace, CacheProperties properties, Environment environment) {
+                ObjectProvider<Namespace> namespace,
+                CacheProperties properties,
+                ObjectProvider<TableCaches> tables,
+                Environment environment) {
             Namespace given = namespace.getIfAvailable(() -> {
                 throw new WrongPropertyException(
                         "whatnot.cache.enabled is true, but whatnot.namespace is not set",
@@ -114,7 +148,8 @@ public class WhatnotCacheAutoConfiguration {
                     given,
                     Binder.get(environment)
                             .bind("spring.cache.cache-names", Bindable.listOf(String.class))
-                            .orElseGet(List::of));
+                            .orElseGet(List::of),
+                    tables.getIfAvailable());
         }
     }
 

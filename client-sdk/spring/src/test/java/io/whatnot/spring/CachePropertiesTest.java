@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.whatnot.cache.CoherentCache;
 import io.whatnot.cache.KeyGroup;
+import java.io.Serializable;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -223,6 +224,31 @@ final class CachePropertiesTest {
                             .hasToString("10!!");
                     assertThatThrownBy(() -> caches.getCache("copied").get(2, Object::new))
                             .hasMessageContainingAll("\"copied\" stores by copy", "Serializable");
+                });
+    }
+
+    record Price(int cents) implements Serializable {}
+
+    @Test
+    void copiesHaveTheApplicationsClassesWhicheverThreadComesFirst() {
+        new ApplicationContextRunner()
+                .withConfiguration(
+                        AutoConfigurations.of(WhatnotAutoConfiguration.class, WhatnotCacheAutoConfiguration.class))
+                .withPropertyValues(
+                        "whatnot.endpoints=local",
+                        "whatnot.namespace=shop",
+                        "whatnot.cache.enabled=true",
+                        "whatnot.cache.defaults.read-wait=1m",
+                        "whatnot.cache.defaults.reader-timeout=1m",
+                        "whatnot.cache.defaults.store-by-copy=true")
+                .run(context -> {
+                    CoherentCacheManager caches = context.getBean(CoherentCacheManager.class);
+                    Thread first = new Thread(() -> caches.getCache("prices").get(1, () -> new Price(5)));
+                    first.setContextClassLoader(ClassLoader.getPlatformClassLoader());
+                    first.start();
+                    first.join();
+
+                    assertThat(caches.getCache("prices").get(1, Price.class)).isEqualTo(new Price(5));
                 });
     }
 }

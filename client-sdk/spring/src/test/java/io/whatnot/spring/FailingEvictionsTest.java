@@ -221,4 +221,25 @@ final class FailingEvictionsTest extends TwoInstances {
                 .hasMessageContaining("closed")
                 .hasMessageNotContainingAny("later", "keeps trying");
     }
+
+    @Test
+    void onlyAnEvictionByHandOutsideATransactionKeepsItsProcessRegistered() throws InterruptedException {
+        String writers = "/caches/products/coherent-cache/writers";
+        b.catalog.evict(KEY);
+        b.catalog
+                .changeLater(KEY, CompletableFuture.supplyAsync(() -> "", task -> new Thread(task).start()))
+                .join();
+        new TransactionTemplate(b.database)
+                .executeWithoutResult(status -> b.products().evictIfPresent(KEY));
+        while (a.client.namespace("shop").children(writers).size() > 1) {
+            cluster.pass(Duration.ofMillis(500));
+        }
+
+        b.products().evict(KEY);
+        for (int i = 0; i < 10; i++) {
+            cluster.pass(Duration.ofMillis(500));
+        }
+
+        assertThat(a.client.namespace("shop").children(writers)).hasSize(2);
+    }
 }

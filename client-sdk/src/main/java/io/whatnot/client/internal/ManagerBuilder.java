@@ -254,6 +254,17 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     }
 
     private static NamespaceManager start(ClassPath.Need need, Supplier<ClientManager> start) {
+        Thread caller = Thread.currentThread();
+        ClassLoader given = caller.getContextClassLoader();
+        caller.setContextClassLoader(ClassPath.contextLoader()); // for the libraries, and the threads that begin here
+        try {
+            return startWithThreads(need, start);
+        } finally {
+            caller.setContextClassLoader(given);
+        }
+    }
+
+    private static NamespaceManager startWithThreads(ClassPath.Need need, Supplier<ClientManager> start) {
         SharedThreads threads = SharedThreads.use();
         try {
             ClientManager manager = ClassPath.checked(need, start);

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -159,5 +160,17 @@ final class InstancesTest {
                 .findFirst()
                 .orElseThrow()
                 .value();
+    }
+
+    /** In an executable jar, the threads of the common pool have such a loader. */
+    @Test
+    void anInstanceStartsOnAThreadWhoseContextClassLoaderDoesNotKnowIt() throws Exception {
+        NamespaceManager.Builder instance = instance();
+        FutureTask<NamespaceManager> starting = new FutureTask<>(() -> start(instance));
+        Thread thread = new Thread(starting);
+        thread.setContextClassLoader(ClassLoader.getPlatformClassLoader());
+        thread.start();
+
+        assertThat(starting.get().namespace("shop").exists("/absent")).isFalse();
     }
 }

@@ -9,6 +9,7 @@ public final class CacheCounts {
     public final LongAdder hits = new LongAdder();
     public final LongAdder misses = new LongAdder();
     public final LongAdder puts = new LongAdder();
+    public final UnstoredLoads unstored = new UnstoredLoads(puts);
 
     /** The entries that were dropped for their age, or for lack of room. */
     public final LongAdder evictions = new LongAdder();

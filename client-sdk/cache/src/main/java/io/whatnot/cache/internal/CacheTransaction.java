@@ -3,7 +3,6 @@ package io.whatnot.cache.internal;
 import io.whatnot.cache.CoherentCache.Lookup;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -14,29 +13,32 @@ public final class CacheTransaction implements CacheScope {
     /** For each cache. Beyond it, loaded values are dropped. */
     private static final int LOADS_MAX = 1_000;
 
-    private record Loaded<V>(TransactionalCache<V> cache, Lookup<V> miss, V value) {}
+    private record Loaded<V>(TransactionalCache<V> cache, Lookup<V> miss, V value) {
+        void discard(Reason why) {
+            cache.discard(miss, why);
+        }
+    }
 
-    private final OptionalLong beganNanos;
+    private final SourceAge age;
     private final @Nullable CacheTransaction suspended;
     private final Consumer<CompletableFuture<Runnable>> await;
     private final Evictions evictions = new Evictions();
 
     private final Map<TransactionalCache<?>, Map<Object, Loaded<?>>> loads = new HashMap<>();
     private volatile boolean isChecked;
+    private volatile boolean isCompleting;
     private boolean hasEnded;
 
     /**
-     * @param beganNanos a {@link System#nanoTime} before any of its sources read anything; empty if none is known
+     * @param age that of its oldest source
      * @param suspended the transaction around it. If that is of another manager, it still has its connection, so a change may be part
      *     of that one
      * @param await waits for a step of {@link Evictions}, and runs its result
      */
     public CacheTransaction(
-            OptionalLong beganNanos,
-            @Nullable CacheTransaction suspended,
-            Consumer<CompletableFuture<Runnable>> await) {
+            SourceAge age, @Nullable CacheTransaction suspended, Consumer<CompletableFuture<Runnable>> await) {
         this.await = await;
-        this.beganNanos = beganNanos;
+        this.age = age;
         this.suspended = suspended;
     }
 
@@ -64,11 +66,14 @@ public final class CacheTransaction implements CacheScope {
     /** Keeps a loaded value until the commit, because it may show changes that are never committed. */
     @Override
     public synchronized <V> void offer(TransactionalCache<V> cache, Object key, Lookup<V> miss, Supplier<V> value) {
-        if (!hasEnded && !evicts(cache, key)) {
-            Map<Object, Loaded<?>> ofCache = loads.computeIfAbsent(cache, unused -> new HashMap<>());
-            if (ofCache.size() < LOADS_MAX) {
-                ofCache.put(key, new Loaded<>(cache, miss, value.get()));
-            }
+        if (hasEnded) {
+            cache.discard(miss, Obstacle.ENDING_TRANSACTION);
+        } else if (evicts(cache, key)) {
+            cache.discard(miss, Obstacle.WRITTEN);
+        } else if (loads.getOrDefault(cache, Map.of()).size() >= LOADS_MAX) {
+            cache.discard(miss, Obstacle.TOO_MANY);
+        } else {
+            loads.computeIfAbsent(cache, unused -> new HashMap<>()).put(key, new Loaded<>(cache, miss, value.get()));
         }
     }
 
@@ -95,6 +100,7 @@ public final class CacheTransaction implements CacheScope {
 
     /** Forgets the loaded values, which may show changes that are rolled back. */
     public synchronized void dropLoads() {
+        loads.values().forEach(ofCache -> ofCache.values().forEach(loaded -> loaded.discard(Obstacle.ROLLED_BACK)));
         loads.clear();
     }
 
@@ -102,6 +108,16 @@ public final class CacheTransaction implements CacheScope {
     public void check() {
         isChecked = true;
         await.accept(evictions.check());
+    }
+
+    /** Its connection is about to commit or to roll back. */
+    public void beginCompletion() {
+        isCompleting = true;
+    }
+
+    /** Whether its end, which sends its evictions, is the next thing that happens. */
+    public boolean isCompleting() {
+        return isCompleting && isOpen();
     }
 
     /**
@@ -113,15 +129,19 @@ public final class CacheTransaction implements CacheScope {
             hasEnded = true;
             if (hasCommitted) {
                 loads.values().forEach(ofCache -> ofCache.forEach(this::store));
+                loads.clear();
+            } else {
+                dropLoads();
             }
-            loads.clear();
         }
         await.accept(evictions.send("the transaction has " + (hasCommitted ? "committed" : "ended")));
     }
 
     private <V> void store(Object key, Loaded<V> loaded) {
-        if (!evicts(loaded.cache, key)) {
-            loaded.cache.storeIfUnwrittenSince(beganNanos, loaded.miss, loaded.value);
+        if (evicts(loaded.cache, key)) {
+            loaded.discard(Obstacle.WRITTEN);
+        } else {
+            loaded.cache.store(age, loaded.miss, loaded::value);
         }
     }
 }

@@ -29,6 +29,7 @@ public final class Evictions {
     private static final class Batch {
         final TransactionalCache<?> cache;
         final CoherentCache.Change change;
+        final Thread thread = Thread.currentThread();
         final Map<Object, Consumer<RuntimeException>> keys = new LinkedHashMap<>();
 
         /** Then any key may be among them. */
@@ -144,6 +145,11 @@ public final class Evictions {
                 (name, why) -> after + ", but its evictions from the cache \"" + name + "\" have failed. This"
                         + " process keeps trying; until then, others may serve old values. The reason: " + why;
         List<Batch> taken = takeAll();
+        // Another thread may have announced them, and they must not count as invalidations without an announcement.
+        List<CoherentCache.Change> announced = taken.stream()
+                .filter(batch -> !batch.thread.equals(Thread.currentThread()))
+                .map(batch -> batch.cache.entries().announceChange())
+                .toList();
         InvalidationBatch together = new InvalidationBatch();
         for (Batch batch : taken) {
             try {
@@ -154,6 +160,7 @@ public final class Evictions {
             }
         }
         CompletableFuture<Void> sent = together.invalidateAsync();
+        announced.forEach(CoherentCache.Change::close);
         taken.forEach(batch -> batch.change.close());
         List<Batch> awaited = taken.stream()
                 .filter(batch -> !batch.hasFailed && !batch.isEmpty())

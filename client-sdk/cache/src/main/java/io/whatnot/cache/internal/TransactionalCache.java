@@ -2,9 +2,9 @@ package io.whatnot.cache.internal;
 
 import io.whatnot.cache.CoherentCache;
 import io.whatnot.cache.CoherentCache.Lookup;
-import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
 /**
  * A coherent cache as transactions see it.
@@ -43,13 +43,32 @@ public final class TransactionalCache<V> implements WaitLimit.Subject {
         return slowSteps;
     }
 
-    /** Stores a value whose source may be as old as this time, so an eviction before the miss counts too. */
-    public void storeIfUnwrittenSince(OptionalLong beganNanos, Lookup<V> miss, V value) {
-        if (beganNanos.isPresent() && miss.isUnwrittenSince(beganNanos.getAsLong())) {
-            miss.store(value);
-        } else if (miss.canStore()) {
+    public AdaptedCache adapted() {
+        return (AdaptedCache) entries;
+    }
+
+    /** Stores a value whose source may be older than the miss, so an eviction before the miss counts too. */
+    public void store(SourceAge age, Lookup<V> miss, Supplier<V> value) {
+        if (isProven(age, miss)) {
+            miss.store(value.get());
+        }
+    }
+
+    /** Discards the miss if the answer is no. */
+    public boolean isProven(SourceAge age, Lookup<V> miss) {
+        if (age instanceof SourceAge.Since since && miss.isUnwrittenSince(since.nanos())) {
+            return true;
+        }
+        if (miss.canStore()) {
             unproven.increment();
         }
+        discard(miss, age instanceof SourceAge.Unknown unknown ? unknown.why() : Obstacle.WRITTEN);
+        return false;
+    }
+
+    /** See {@link AdaptedCache#discard}. */
+    public void discard(Lookup<V> miss, Reason why) {
+        adapted().discard(miss, why);
     }
 
     /** How many loaded values were dropped only because their source might be older than an eviction. */

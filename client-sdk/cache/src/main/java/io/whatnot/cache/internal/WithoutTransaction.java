@@ -1,7 +1,6 @@
 package io.whatnot.cache.internal;
 
 import io.whatnot.cache.CoherentCache.Lookup;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -11,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  * {@code SUPPORTS}, which shares one session.
  *
  * @param thread tells the scopes of two requests apart
- * @param beganNanos a {@link System#nanoTime} before that source read anything; empty if none is known
+ * @param age that of its source
  * @param suspended the transaction around it. If that is of another manager, it still has its connection, so a change may be part of it
  */
 public record WithoutTransaction(
-        Thread thread, OptionalLong beganNanos, @Nullable CacheTransaction suspended) implements CacheScope {
+        Thread thread, SourceAge age, @Nullable CacheTransaction suspended) implements CacheScope {
     @Override
     public boolean hasTransaction() {
         return suspended != null;
@@ -33,7 +32,7 @@ public record WithoutTransaction(
 
     @Override
     public <V> void offer(TransactionalCache<V> cache, Object key, Lookup<V> miss, Supplier<V> value) {
-        cache.storeIfUnwrittenSince(beganNanos, miss, value.get());
+        cache.store(age, miss, value);
     }
 
     @Override

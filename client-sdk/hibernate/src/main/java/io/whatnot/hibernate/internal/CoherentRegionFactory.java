@@ -125,9 +125,9 @@ public final class CoherentRegionFactory implements RegionFactory {
         }
     }
 
-    /** The regions of entities, collections and natural ids. */
-    public List<LocalRegion> domainRegions() {
-        return regions.stream().filter(DomainRegion.class::isInstance).toList();
+    /** A named region of queries exists only from its first use on. */
+    public List<LocalRegion> regions() {
+        return List.copyOf(regions);
     }
 
     @Override

@@ -15,14 +15,14 @@ public final class Adapter {
             ClassUtils.isPresent("reactor.core.publisher.Mono", Adapter.class.getClassLoader());
 
     /** It has the name of the class that users know. */
-    static final Logger LOG = LoggerFactory.getLogger("io.whatnot.spring.CoherentCacheManager");
+    public static final Logger LOG = LoggerFactory.getLogger("io.whatnot.spring.CoherentCacheManager");
 
     private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
 
     private Adapter() {}
 
     /** Waits, also after an interrupt, and runs the result. A thread that must not block runs only a result that is there. */
-    static void await(CompletableFuture<Runnable> outcome) {
+    public static void await(CompletableFuture<Runnable> outcome) {
         if (outcome.isDone() || !HAS_REACTOR || !Schedulers.isInNonBlockingThread()) {
             outcome.join().run();
         } else if (!HAS_WARNED.getAndSet(true)) {

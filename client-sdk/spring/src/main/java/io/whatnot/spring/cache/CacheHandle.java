@@ -4,7 +4,6 @@ import io.whatnot.cache.CoherentCache.Lookup;
 import io.whatnot.cache.internal.CacheScope;
 import io.whatnot.cache.internal.Evictions;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -25,12 +24,6 @@ final class CacheHandle implements Cache {
     private static final String ASPECT_READER = ASPECT_PACKAGE + "AbstractCacheInvoker";
     /** Leaves room for decorators and proxies of the cache. */
     private static final int ASPECT_DEPTH_MAX = 32;
-
-    /** @param scope that of the thread that has missed */
-    private record Miss(
-            Object key,
-            Lookup<ValueWrapper> lookup,
-            @Nullable CacheScope scope) {}
 
     private final NamedCache cache;
 
@@ -84,8 +77,11 @@ final class CacheHandle implements Cache {
     private @Nullable ValueWrapper readForPut(Object key, Lookup<ValueWrapper> lookup) {
         CacheScope scope = cache.scope();
         ValueWrapper hit = read(key, lookup, scope);
+        CacheAside byHand = cache.cacheAside();
         if (hit == null && isCalledByAspect()) {
-            awaitPut(new Miss(key, lookup, scope));
+            awaitPut(new Miss(cache, key, lookup, scope));
+        } else if (hit == null && byHand != null) {
+            byHand.add(new Miss(cache, key, lookup, scope));
         }
         return hit;
     }
@@ -94,13 +90,14 @@ final class CacheHandle implements Cache {
         if (scope != null && scope.evicts(cache.core(), key)) {
             return null;
         }
-        if (lookup.isHit()) {
-            if (call != null) {
-                call.hit(lookup);
-            }
-            return lookup.value();
+        ValueWrapper found = lookup.isHit() ? lookup.value() : scope == null ? null : scope.loaded(cache.core(), key);
+        if (found == null || !cache.guard().admitsHit()) {
+            return null;
         }
-        return scope == null ? null : scope.loaded(cache.core(), key);
+        if (call != null && lookup.isHit()) {
+            call.hit(lookup);
+        }
+        return found;
     }
 
     /** Other callers may miss, change the data, and put the new value. Storing that would leave the old one in other processes. */
@@ -150,12 +147,9 @@ final class CacheHandle implements Cache {
         if (hit != null) {
             return hit;
         }
+        Miss miss = new Miss(cache, key, lookup, scope);
         ValueWrapper loaded = new SimpleValueWrapper(load(key, loader));
-        if (scope == null) {
-            lookup.store(cache.wrap(loaded.get()));
-        } else {
-            scope.offer(cache.core(), key, lookup, () -> cache.wrap(loaded.get()));
-        }
+        miss.store(() -> cache.wrap(loaded.get()));
         return loaded;
     }
 
@@ -179,11 +173,12 @@ final class CacheHandle implements Cache {
         if (hit != null) {
             return (CompletableFuture<T>) CompletableFuture.completedFuture(hit.get());
         }
-        if (scope == null) {
-            return (CompletableFuture<T>) cache.loadOnce(key, lookup, loader);
+        Miss miss = new Miss(cache, key, lookup, scope);
+        if (miss.readsCurrentData()) {
+            return (CompletableFuture<T>) cache.loadOnce(miss, loader);
         }
         return loader.get().thenApply(value -> {
-            scope.offer(cache.core(), key, lookup, () -> cache.wrap(value));
+            miss.store(() -> cache.wrap(value));
             return value;
         });
     }
@@ -193,24 +188,41 @@ final class CacheHandle implements Cache {
     @Override
     public void put(Object key, @Nullable Object value) {
         Miss miss = takeMiss(key);
-        if (miss == null) {
-            if (!isCalledByAspect()) {
-                cache.warnOfPut();
+        if (miss == null && !isCalledByAspect()) {
+            miss = takeMissByHand(key);
+            if (miss == null) {
+                cache.putHasEvicted();
             }
+        }
+        if (miss == null) {
             evict(key, FailureReport.ofPut(handler(), key, value));
             return;
         }
         CacheScope current = cache.scope();
         if (current != null && !current.equals(miss.scope)) {
-            return; // a future or a Mono was completed in another scope, whose data it may show
-        }
-        if (call != null && call.isInReactiveTransaction()) {
-            cache.core().storeIfUnwrittenSince(OptionalLong.empty(), miss.lookup, cache.wrap(value));
-        } else if (miss.scope == null) {
-            miss.lookup.store(cache.wrap(value));
+            miss.discard(SpringReason.OTHER_SCOPE); // it may show the data of that scope
+        } else if (call != null && call.isInReactiveTransaction()) {
+            miss.discard(SpringReason.REACTIVE_TRANSACTION);
         } else {
-            miss.scope.offer(cache.core(), key, miss.lookup, () -> cache.wrap(value));
+            miss.store(() -> cache.wrap(value));
         }
+    }
+
+    /** Its own miss must not count, because the value was there before it. */
+    @Override
+    public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
+        ValueWrapper present = read(key, cache.entries().lookup(key), cache.scope());
+        if (present == null) {
+            put(key, value);
+        } else {
+            takeMissByHand(key);
+        }
+        return present;
+    }
+
+    private @Nullable Miss takeMissByHand(Object key) {
+        CacheAside byHand = cache.cacheAside();
+        return byHand == null ? null : byHand.take(key, cache.scope());
     }
 
     private synchronized @Nullable Miss takeMiss(Object key) {
@@ -248,6 +260,7 @@ final class CacheHandle implements Cache {
     private void evict(@Nullable Object key, FailureReport later) {
         boolean isDeferred = evictAfterTransaction(key, later) && !(call != null && call.hasCommitted());
         if (!isDeferred && !(call != null && call.evictAtEnd(cache, key, later))) {
+            cache.core().adapted().stayRegistered(); // nothing has announced the change, which may be committed
             evictNow(key);
         }
     }
@@ -258,6 +271,9 @@ final class CacheHandle implements Cache {
             return; // the call has made the first eviction already
         }
         if (call == null || !call.evictFirst(cache, key, !isRepeated)) {
+            if (!isRepeated) {
+                cache.core().adapted().stayRegistered();
+            }
             evictNow(key);
         }
     }

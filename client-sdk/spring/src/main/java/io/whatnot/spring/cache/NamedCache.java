@@ -1,7 +1,6 @@
 package io.whatnot.spring.cache;
 
 import io.whatnot.cache.CoherentCache;
-import io.whatnot.cache.CoherentCache.Lookup;
 import io.whatnot.cache.internal.CacheScope;
 import io.whatnot.cache.internal.LoadQueue;
 import io.whatnot.cache.internal.TransactionalCache;
@@ -11,6 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
@@ -19,7 +19,7 @@ import org.springframework.cache.interceptor.CacheErrorHandler;
 
 /** What all {@linkplain CacheHandle handles} of one name share. */
 public final class NamedCache {
-    private record Load(Lookup<ValueWrapper> miss, CompletableFuture<ValueWrapper> result) {}
+    private record Load(Miss miss, CompletableFuture<ValueWrapper> result) {}
 
     private final TransactionalCache<ValueWrapper> core;
     /** The latest asynchronous load of each key, while it runs. */
@@ -27,6 +27,8 @@ public final class NamedCache {
 
     private final Shared shared;
     private final ValueCopier copier;
+    private final @Nullable CacheAside cacheAside;
+    private final ReadGuard guard;
     private final LoadQueue loadQueue = new LoadQueue();
     private final AtomicBoolean hasWarnedOfPut = new AtomicBoolean();
 
@@ -34,10 +36,20 @@ public final class NamedCache {
     public record Shared(
             Supplier<@Nullable CacheScope> scopes, Supplier<CacheErrorHandler> handler, WaitLimit waitLimit) {}
 
-    public NamedCache(String name, CoherentCache<Object, ValueWrapper> entries, boolean storesByCopy, Shared shared) {
+    /**
+     * What the adapter does differently for one cache.
+     *
+     * @param copiesWith the loader of the copies' classes; null to keep the objects themselves
+     */
+    public record Options(@Nullable ClassLoader copiesWith, boolean isCacheAside, ReadGuard guard) {}
+
+    public NamedCache(String name, CoherentCache<Object, ValueWrapper> entries, Options options, Shared shared) {
         this.shared = shared;
-        this.copier = new ValueCopier(name, storesByCopy);
+        this.copier = new ValueCopier(name, options.copiesWith);
+        this.cacheAside = options.isCacheAside ? new CacheAside() : null;
+        this.guard = options.guard;
         this.core = new TransactionalCache<>(name, entries, shared.waitLimit);
+        core.adapted().counts().unstored.warnAs(Adapter.LOG, "The cache \"" + name + "\"");
     }
 
     public TransactionalCache<ValueWrapper> core() {
@@ -66,8 +78,7 @@ public final class NamedCache {
     }
 
     /** That of the current thread; null if it reads only current data. */
-    @Nullable
-    CacheScope scope() {
+    public @Nullable CacheScope scope() {
         return shared.scopes.get();
     }
 
@@ -80,23 +91,46 @@ public final class NamedCache {
         return copier.wrap(value);
     }
 
+    /** Hands the failure of an eviction of all keys to the application's handler. */
+    public Consumer<RuntimeException> reportOfClearing() {
+        return FailureReport.ofEviction(handler(), null).about(this);
+    }
+
+    ReadGuard guard() {
+        return guard;
+    }
+
+    /** Null unless the cache is filled by hand. */
+    @Nullable
+    CacheAside cacheAside() {
+        return cacheAside;
+    }
+
     LoadQueue loadQueue() {
         return loadQueue;
     }
 
-    void warnOfPut() {
+    /** A put by hand has found no miss. With cache-aside, that is how a change is written through. */
+    void putHasEvicted() {
+        if (cacheAside != null) {
+            return;
+        }
+        core.adapted().counts().unstored.count(SpringReason.PUT_BY_HAND);
         if (!hasWarnedOfPut.getAndSet(true)) {
             Adapter.LOG.warn(
                     "the cache \"{}\" stores only what it has loaded. Its put and putIfAbsent evict the key and store"
-                            + " nothing, so putIfAbsent can't tell who was first. Use @Cacheable or get(key, loader);"
-                            + " keep data that has no other source in elements of the namespace",
+                            + " nothing, so putIfAbsent can't tell who was first. Use @Cacheable or get(key, loader)."
+                            + " If your code gets, loads and puts, set whatnot.cache.caches.{}.cache-aside=true, or call"
+                            + " cacheAside of the CoherentCacheManager. Keep data that has no other source in elements of"
+                            + " the namespace",
+                    name(),
                     name());
         }
     }
 
     /** Shares a running load of the key if no eviction has come since it began. Otherwise calls the loader. */
-    CompletableFuture<?> loadOnce(
-            Object key, Lookup<ValueWrapper> miss, Supplier<? extends CompletableFuture<?>> loader) {
+    CompletableFuture<?> loadOnce(Miss miss, Supplier<? extends CompletableFuture<?>> loader) {
+        Object key = miss.key;
         Load own = new Load(miss, new CompletableFuture<>());
         Load load = loads.merge(key, own, (running, next) -> running.miss.canStore() ? running : next);
         if (load.equals(own)) {
@@ -113,7 +147,7 @@ public final class NamedCache {
 
     private void end(Object key, Load load, @Nullable ValueWrapper value, @Nullable Throwable failure) {
         if (value != null) {
-            load.miss.store(value);
+            load.miss.store(() -> value);
             loads.remove(key, load);
             load.result.complete(value);
         } else {

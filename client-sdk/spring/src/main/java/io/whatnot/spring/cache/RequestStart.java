@@ -1,6 +1,6 @@
 package io.whatnot.spring.cache;
 
-import java.util.OptionalLong;
+import io.whatnot.cache.internal.SourceAge;
 import org.jspecify.annotations.Nullable;
 
 /** When the thread's web request began. The persistence context of {@code open-in-view} is no older. */
@@ -16,10 +16,10 @@ public final class RequestStart implements AutoCloseable {
         }
     }
 
-    /** Empty outside of requests, and in their asynchronous parts. */
-    static OptionalLong ofThread() {
+    /** Unknown outside of requests, and in their asynchronous parts. */
+    static SourceAge ofThread() {
         Long nanos = NANOS.get();
-        return nanos == null ? OptionalLong.empty() : OptionalLong.of(nanos);
+        return nanos == null ? SpringReason.OPEN_SESSION.asAge() : new SourceAge.Since(nanos);
     }
 
     @Override

@@ -2,10 +2,11 @@ package io.whatnot.spring.cache;
 
 import io.whatnot.cache.internal.CacheScope;
 import io.whatnot.cache.internal.CacheTransaction;
+import io.whatnot.cache.internal.Obstacle;
+import io.whatnot.cache.internal.SourceAge;
 import io.whatnot.cache.internal.WithoutTransaction;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.Ordered;
@@ -33,7 +34,7 @@ public final class SpringTransactions {
         if (!TransactionSynchronizationManager.isActualTransactionActive()) {
             CacheTransaction suspended = SUSPENDED.get();
             if (TransactionSynchronizationManager.isSynchronizationActive() || suspended != null) {
-                return new WithoutTransaction(Thread.currentThread(), OptionalLong.empty(), suspended);
+                return new WithoutTransaction(Thread.currentThread(), SpringReason.NO_TRANSACTION.asAge(), suspended);
             }
             return hasPersistenceContext()
                     ? new WithoutTransaction(Thread.currentThread(), RequestStart.ofThread(), null)
@@ -41,11 +42,12 @@ public final class SpringTransactions {
         }
         if (!TransactionSynchronizationManager.isSynchronizationActive()) {
             // In a callback after the completion, which still has the transaction's connection.
-            CacheTransaction ended = new CacheTransaction(OptionalLong.empty(), SUSPENDED.get(), Adapter::await);
+            CacheTransaction ended = new CacheTransaction(
+                    new SourceAge.Unknown(Obstacle.ENDING_TRANSACTION), SUSPENDED.get(), Adapter::await);
             ended.end(false);
             return ended;
         }
-        return join(OptionalLong.empty());
+        return join(SpringReason.UNKNOWN_TRANSACTION.asAge());
     }
 
     private static boolean hasPersistenceContext() {
@@ -60,24 +62,24 @@ public final class SpringTransactions {
         return false;
     }
 
-    /** A time before anything was read that a transaction can see which begins now. Empty if it sees uncommitted changes. */
-    private static OptionalLong oldestSourceNanos() {
+    /** The age of the oldest data that a transaction can see which begins now. */
+    private static SourceAge oldestSource() {
         boolean isWithinAnother = TransactionSynchronizationManager.getResourceMap().values().stream()
                 .anyMatch(resource ->
                         resource instanceof ResourceHolderSupport holder && holder.isSynchronizedWithTransaction());
         if (isWithinAnother) {
-            return OptionalLong.empty();
+            return SpringReason.NESTED_TRANSACTION.asAge();
         }
-        return hasPersistenceContext() ? RequestStart.ofThread() : OptionalLong.of(System.nanoTime());
+        return hasPersistenceContext() ? RequestStart.ofThread() : SourceAge.now();
     }
 
-    private static CacheTransaction join(OptionalLong beganNanos) {
+    private static CacheTransaction join(SourceAge age) {
         for (TransactionSynchronization registered : TransactionSynchronizationManager.getSynchronizations()) {
             if (registered instanceof Ending ending) {
                 return ending.transaction;
             }
         }
-        CacheTransaction transaction = new CacheTransaction(beganNanos, SUSPENDED.get(), Adapter::await);
+        CacheTransaction transaction = new CacheTransaction(age, SUSPENDED.get(), Adapter::await);
         TransactionSynchronizationManager.registerSynchronization(new Ending(transaction));
         return transaction;
     }
@@ -101,22 +103,22 @@ public final class SpringTransactions {
     /** Takes the time before the transaction begins, because a database may take its snapshot at once. */
     private static final class Beginning implements TransactionExecutionListener {
         /** Set only between the two calls. Spring also makes the second after a failure. */
-        private static final ThreadLocal<@Nullable OptionalLong> BEGAN_NANOS = new ThreadLocal<>();
+        private static final ThreadLocal<@Nullable SourceAge> AGE = new ThreadLocal<>();
 
         @Override
         public void beforeBegin(TransactionExecution execution) {
-            BEGAN_NANOS.set(oldestSourceNanos());
+            AGE.set(oldestSource());
         }
 
         @Override
         public void afterBegin(TransactionExecution execution, @Nullable Throwable failure) {
-            OptionalLong beganNanos = BEGAN_NANOS.get();
-            BEGAN_NANOS.remove();
-            if (beganNanos != null
+            SourceAge age = AGE.get();
+            AGE.remove();
+            if (age != null
                     && failure == null
                     && execution.isNewTransaction()
                     && TransactionSynchronizationManager.isSynchronizationActive()) {
-                join(beganNanos);
+                join(age);
             }
         }
     }
@@ -170,6 +172,7 @@ public final class SpringTransactions {
         /** Comes after all callbacks before the commit, and before Spring releases any connection. */
         @Override
         public void beforeCompletion() {
+            transaction.beginCompletion();
             if (transaction.hasLoads() && BoundConnections.haveFailed()) {
                 transaction.dropLoads();
             }

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache.ValueWrapper;
 import org.springframework.cache.support.SimpleValueWrapper;
 import org.springframework.core.serializer.support.SerializationDelegate;
-import org.springframework.util.ClassUtils;
 
 /** How a cache keeps a value: the object itself, or its serialized form, of which each reader gets a copy. */
 final class ValueCopier {
@@ -31,9 +30,10 @@ final class ValueCopier {
 
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    ValueCopier(String cache, boolean byCopy) {
+    /** @param classes the application's loader, or null to keep the objects themselves */
+    ValueCopier(String cache, @Nullable ClassLoader classes) {
         this.cache = cache;
-        this.serialization = byCopy ? new SerializationDelegate(ClassUtils.getDefaultClassLoader()) : null;
+        this.serialization = classes == null ? null : new SerializationDelegate(classes);
     }
 
     /** @throws IllegalArgumentException if it keeps copies, and the value can't be serialized */

@@ -101,6 +101,22 @@ public final class ClassPath {
         }
     }
 
+    /**
+     * The thread's context class loader if that knows Whatnot, and otherwise Whatnot's own. In an executable jar, the threads of the common
+     * pool have one that knows only the launcher.
+     */
+    public static @Nullable ClassLoader contextLoader() {
+        ClassLoader context = Thread.currentThread().getContextClassLoader();
+        try {
+            if (Class.forName(ClassPath.class.getName(), false, context) == ClassPath.class) {
+                return context;
+            }
+        } catch (ClassNotFoundException | LinkageError unknown) {
+            // it gets the other
+        }
+        return ClassPath.class.getClassLoader();
+    }
+
     /** The different versions in the manifests, in the order of the classes. */
     private static List<String> versionsOf(List<String> classes) {
         return classes.stream()

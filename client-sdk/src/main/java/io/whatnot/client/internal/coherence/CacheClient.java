@@ -78,6 +78,9 @@ public final class CacheClient {
 
     private void sweep() {
         for (CacheState cache : List.copyOf(caches.values())) {
+            if (cache.times.refersTo(null)) {
+                cache.registration.stays = false;
+            }
             if (cache.isUnused()) {
                 cache.subscription.close();
                 caches.remove(cache.paths);

@@ -84,6 +84,11 @@ public final class Coherence {
         return new Entry<>(times, key, groups, generation);
     }
 
+    /** Whether the cache hears from the cluster. */
+    public boolean mayServe() {
+        return cache.subscription.mayServe();
+    }
+
     /** How often all entries of a stripe were dropped together. */
     public long droppedStripes() {
         return times.droppedStripes() - droppedBefore;
@@ -94,6 +99,13 @@ public final class Coherence {
     /** Begins a change of the data, which must be ended. Nothing is locked meanwhile. */
     public Announcement announce() {
         return cache.client.context.lock().get(() -> new Announcement(cache));
+    }
+
+    /** Keeps the client registered from its next write on, for changes that it does not announce, until the cache is garbage. */
+    public void stayRegistered() {
+        if (!cache.registration.stays) {
+            cache.client.context.lock().run(() -> cache.registration.stays = !cache.client.hasLeft());
+        }
     }
 
     /** Whether the readers would drop the cache if this process died now. */

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The ephemeral element that names this client as a writer of a cache. If it ends with its session, all readers drop the cache. So the
- * client has one during its changes, and deletes it soon after the last. Guarded by the client lock.
+ * client has one during its changes, and deletes it soon after the last, unless it makes changes that it does not announce.
+ * Guarded by the client lock.
  */
 final class Registration {
     /** A busy writer keeps its element, and so saves two commands for each change. */
@@ -37,6 +38,11 @@ final class Registration {
 
     /** During a long change it puts the element again, because somebody may have deleted a tree around it. */
     private static final long REFRESH_MILLIS = 3_000;
+
+    /** The same two times for a client that only stays registered. It may do so for hundreds of caches. */
+    private static final long QUIET_CHECK_MILLIS = 1_000;
+
+    private static final long QUIET_REFRESH_MILLIS = 30_000;
 
     /** Each refusal is logged, and rights seldom change. */
     private static final long DENIED_MILLIS = TimeUnit.MINUTES.toMillis(1);
@@ -76,6 +82,9 @@ final class Registration {
     /** The changes of the data that have begun, and whose keys are not invalidated yet. */
     private int changes;
 
+    /** Whether a change may be running at any time. Reading it needs no lock. */
+    volatile boolean stays;
+
     private long idleSinceNanos;
     private boolean isDenied;
 
@@ -113,7 +122,11 @@ final class Registration {
 
     /** Whether it has nothing in the cluster, and needs nothing. */
     boolean isGone() {
-        return changes == 0 && current == null && obsolete.isEmpty();
+        return !isNeeded() && current == null && obsolete.isEmpty();
+    }
+
+    private boolean isNeeded() {
+        return changes > 0 || stays;
     }
 
     // ---- putting
@@ -242,8 +255,9 @@ final class Registration {
     /** A running change needs a new element if the session has ended, or the cluster has lost its memory. */
     private void check() {
         checkLater();
-        if (changes > 0) {
-            if (!isConfirmed() || millisSince(Objects.requireNonNull(current).putNanos) >= REFRESH_MILLIS) {
+        if (isNeeded()) {
+            long refreshMillis = changes > 0 ? REFRESH_MILLIS : QUIET_REFRESH_MILLIS;
+            if (!isConfirmed() || millisSince(Objects.requireNonNull(current).putNanos) >= refreshMillis) {
                 register();
             }
         } else if (obsolete.isEmpty() && registering == null && millisSince(idleSinceNanos) >= IDLE_MILLIS) {
@@ -258,7 +272,7 @@ final class Registration {
 
     private void checkLater() {
         if (!isGone() && !client.hasLeft()) {
-            nextCheck.startIfStopped(CHECK_MILLIS);
+            nextCheck.startIfStopped(stays && changes == 0 ? QUIET_CHECK_MILLIS : CHECK_MILLIS);
         }
     }
 
@@ -286,7 +300,7 @@ final class Registration {
     private void deleteObsolete() {
         if (obsolete.isEmpty()) {
             tellCleanedUp();
-        } else if (!isDeleting && (changes == 0 || isConfirmed())) {
+        } else if (!isDeleting && (!isNeeded() || isConfirmed())) {
             isDeleting = true;
             AbsolutePath path = obsolete.iterator().next();
             Command delete =
@@ -336,7 +350,7 @@ final class Registration {
     /** The client has given up its session. Completes when closing that would not make the readers drop the cache. */
     CompletableFuture<Void> handOver() {
         retireIfSessionEnded();
-        if (changes > 0) {
+        if (isNeeded()) {
             ensure();
         }
         return cleanUp();
@@ -344,6 +358,7 @@ final class Registration {
 
     /** The client is closing. Deletes the element, unless a change is running. Completes when that is done, or not possible. */
     CompletableFuture<Void> leave() {
+        stays = false;
         nextCheck.stop();
         if (changes > 0
                 || client.sessions.cutOff() != null

@@ -1,5 +1,6 @@
 package io.whatnot.hibernate.internal.admission;
 
+import io.whatnot.cache.internal.CacheCounts;
 import io.whatnot.hibernate.internal.admission.Getters.Getter;
 import java.util.Collections;
 import java.util.Comparator;
@@ -129,7 +130,7 @@ public final class Admission {
                     LOG.warn(
                             "{} is not cached, because {}. The cause is {}.",
                             role,
-                            found.refusal().reason(),
+                            found.refusal().text(),
                             found.place());
                     if (found.breaksHibernate()) {
                         turnOff.run();
@@ -143,9 +144,17 @@ public final class Admission {
             LOG.info(
                     "A load of {} is not cached, because {}. Further loads with this reason are not logged.",
                     subject,
-                    refusal.reason());
+                    refusal.text());
         }
         return refusal == null;
+    }
+
+    /** The same for a load, which the region counts if it is refused. */
+    public boolean admits(String subject, @Nullable Refusal refusal, CacheCounts region) {
+        if (refusal != null) {
+            region.unstored.count(refusal);
+        }
+        return admits(subject, refusal);
     }
 
     // ---- hits and loads alike

@@ -51,7 +51,8 @@ final class CachedCollection extends CachedRole implements CollectionDataAccess 
                 && admission.admits(
                         name,
                         admission.ofCollectionFrom(
-                                SessionContext.of(session).origin(), session, persister(), own, loaded));
+                                SessionContext.of(session).origin(), session, persister(), own, loaded),
+                        region.counts());
     }
 
     @Override

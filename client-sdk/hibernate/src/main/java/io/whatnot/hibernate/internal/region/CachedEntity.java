@@ -41,7 +41,9 @@ final class CachedEntity extends CachedRole implements EntityDataAccess {
     @Override
     boolean admits(SharedSessionContractImplementor session, Key key, Object value) {
         return admission.admits(
-                name, admission.ofEntityFrom(SessionContext.of(session).origin(), session, key.entity(), key.id()));
+                name,
+                admission.ofEntityFrom(SessionContext.of(session).origin(), session, key.entity(), key.id()),
+                region.counts());
     }
 
     @Override

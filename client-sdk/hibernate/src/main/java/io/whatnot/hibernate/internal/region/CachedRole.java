@@ -108,8 +108,8 @@ abstract class CachedRole implements CachedDomainDataAccess {
     public boolean putFromLoad(
             SharedSessionContractImplementor session, Object key, Object value, @Nullable Object version) {
         Key own = (Key) key;
-        return admission.admits(name, refusal(session, own))
-                && (!session.getCacheMode().isGetEnabled() || !region.contains(own.stored))
+        return (!session.getCacheMode().isGetEnabled() || !region.contains(own.stored))
+                && admission.admits(name, refusal(session, own), region.counts())
                 && admits(session, own, value)
                 && SessionContext.of(session)
                         .offer(

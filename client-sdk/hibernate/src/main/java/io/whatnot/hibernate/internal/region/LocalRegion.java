@@ -14,6 +14,7 @@ import org.hibernate.cache.spi.Region;
 import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.stat.CacheRegionStatistics;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** The values of one region in this process. Each is served while nobody has written what it depends on. */
 public abstract class LocalRegion implements Region, ExtendedStatisticsSupport, CacheCounts.Source, Load.Store {
@@ -38,6 +39,7 @@ public abstract class LocalRegion implements Region, ExtendedStatisticsSupport, 
         this.settings = settings;
 
         this.values = counts.build(settings.store);
+        counts.unstored.warnAs(LoggerFactory.getLogger("io.whatnot.hibernate"), "The region \"" + settings.name + "\"");
     }
 
     final CacheServices services() {

@@ -35,7 +35,7 @@ public final class QueryRegion extends LocalRegion implements QueryResultsRegion
     public void putIntoCache(Object key, Object item, SharedSessionContractImplementor session) {
         SessionContext context = SessionContext.of(session);
         CachedQuery query = context.query();
-        Object result = query == null ? null : query.toStore(item);
+        Object result = query == null ? null : query.toStore(item, counts());
         if (query != null && result != null) {
             context.offer(
                     this,

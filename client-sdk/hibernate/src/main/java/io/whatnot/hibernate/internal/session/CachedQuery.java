@@ -1,5 +1,6 @@
 package io.whatnot.hibernate.internal.session;
 
+import io.whatnot.cache.internal.CacheCounts;
 import io.whatnot.hibernate.internal.admission.Admission;
 import io.whatnot.hibernate.internal.admission.Getters;
 import io.whatnot.hibernate.internal.admission.Origin;
@@ -69,13 +70,18 @@ public final class CachedQuery {
         CacheServices services = context.services;
         Admission admission = services.admission();
         Refusal refusal = admission.ofQuery(execution.getSession(), sql, execution.getQueryOptions());
-        if (refusal != null) {
-            admission.admits(subjectOf(statement), refusal);
-            return null;
-        }
-        List<?> arguments = argumentsOf(statement, bindings, execution);
+        List<?> arguments = refusal == null ? argumentsOf(statement, bindings, execution) : null;
         if (arguments == null) {
-            admission.admits(subjectOf(statement), Refusal.UNKNOWN_ARGUMENT);
+            Load.Store region = (Load.Store) execution
+                    .getSession()
+                    .getFactory()
+                    .getCache()
+                    .getQueryResultsCache(execution.getQueryOptions().getResultCacheRegionName())
+                    .getRegion();
+            admission.admits(
+                    subjectOf(statement),
+                    Objects.requireNonNullElse(refusal, Refusal.UNKNOWN_ARGUMENT),
+                    region.counts());
             return null;
         }
         boolean isNative = context.origin == Origin.NATIVE_QUERY;
@@ -211,10 +217,10 @@ public final class CachedQuery {
     }
 
     /** What to store in place of Hibernate's item; null if nothing. Hibernate also offers the rows that came before a failure. */
-    public @Nullable Object toStore(Object item) {
+    public @Nullable Object toStore(Object item, CacheCounts region) {
         if (recorded == null
                 || !isComplete
-                || !services.admission().admits(SUBJECT, recorded.isUsable() ? null : Refusal.UNKNOWN_RESULT)) {
+                || !services.admission().admits(SUBJECT, recorded.isUsable() ? null : Refusal.UNKNOWN_RESULT, region)) {
             return null;
         }
         return recorded.finish(item);

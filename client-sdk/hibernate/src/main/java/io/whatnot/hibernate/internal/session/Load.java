@@ -1,5 +1,6 @@
 package io.whatnot.hibernate.internal.session;
 
+import io.whatnot.cache.internal.CacheCounts;
 import io.whatnot.client.internal.coherence.Entry;
 
 /**
@@ -13,6 +14,8 @@ public record Load(Entry<Object> entry, long[] items) {
     public interface Store {
         /** A transaction keeps no more than so many for it. */
         long capacity();
+
+        CacheCounts counts();
 
         void store(Object key, Load load);
     }

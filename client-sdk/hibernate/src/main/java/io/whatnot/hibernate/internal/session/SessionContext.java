@@ -1,5 +1,7 @@
 package io.whatnot.hibernate.internal.session;
 
+import io.whatnot.cache.internal.Obstacle;
+import io.whatnot.cache.internal.Reason;
 import io.whatnot.client.internal.coherence.Entry;
 import io.whatnot.hibernate.internal.admission.Admission;
 import io.whatnot.hibernate.internal.admission.Origin;
@@ -130,24 +132,39 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
      * @param items the hashes of all that it depends on
      */
     public boolean offer(Load.Store store, String subject, Object key, Object value, Supplier<long[]> items) {
-        if (phase == Phase.COMMITTING || loads.getOrDefault(store, Map.of()).size() >= store.capacity()) {
-            return false;
+        if (phase == Phase.COMMITTING) {
+            return refuse(store, Obstacle.ENDING_TRANSACTION);
+        } else if (loads.getOrDefault(store, Map.of()).size() >= store.capacity()) {
+            return refuse(store, Obstacle.TOO_MANY);
         }
         long[] all = items.get();
         Entry<Object> entry = services.cluster().coherence.beginLoad(all[0], all);
         if (entry == null || changes.hasAny(all) || !isOnAllReplicas(entry, sinceNanos)) {
-            return false;
+            return refuse(store, obstacleOf(changes.hasAny(all) ? null : entry, sinceNanos));
         }
         Load load = new Load(entry.fill(value), all);
         Admission admission = services.admission();
         if (phase == Phase.ACTIVE) {
             loads.computeIfAbsent(store, same -> new HashMap<>()).put(key, load);
-        } else if (admission.admits(subject, admission.withoutTransaction(session, hasFreshConnection))) {
+        } else if (admission.admits(
+                subject, admission.withoutTransaction(session, hasFreshConnection), store.counts())) {
             store.store(key, load);
         } else {
             return false;
         }
         return true;
+    }
+
+    private static boolean refuse(Load.Store store, Reason why) {
+        store.counts().unstored.count(why);
+        return false;
+    }
+
+    private Obstacle obstacleOf(@Nullable Entry<?> entry, long snapshotNanos) {
+        if (!services.cluster().coherence.mayServe()) {
+            return Obstacle.NO_CLUSTER;
+        }
+        return entry != null && entry.isUnwrittenSince(snapshotNanos) ? Obstacle.REPLICA_LAG : Obstacle.WRITTEN;
     }
 
     private boolean isOnAllReplicas(Entry<?> entry, long snapshotNanos) {
@@ -271,6 +288,7 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
             snapshot = null;
 
             releases.clear();
+            loads.forEach((store, ofStore) -> ofStore.forEach((key, load) -> refuse(store, Obstacle.ROLLED_BACK)));
             loads.clear();
         }
     }
@@ -281,13 +299,17 @@ public final class SessionContext implements CacheTransactionSynchronization, Tr
             return;
         }
         read.committed().run();
-        if (services.admission().admits("a transaction", read.refusal())) {
-            loads.forEach((store, ofStore) -> ofStore.forEach((key, load) -> {
-                if (isOnAllReplicas(load.entry(), read.sinceNanos())) {
-                    store.store(key, load);
-                }
-            }));
-        }
+        loads.forEach((store, ofStore) -> ofStore.forEach((key, load) -> {
+            if (!services.admission().admits("a transaction", read.refusal(), store.counts())) {
+                return;
+            }
+            if (isOnAllReplicas(load.entry(), read.sinceNanos())) {
+                store.store(key, load);
+            } else {
+                refuse(store, obstacleOf(load.entry(), read.sinceNanos()));
+            }
+        }));
+        loads.clear();
     }
 
     @Override

@@ -1,5 +1,6 @@
-package io.whatnot.spring.cache;
+package io.whatnot.spring;
 
+import io.whatnot.spring.cache.RequestStart;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
@@ -9,8 +10,14 @@ import jakarta.servlet.ServletResponse;
 import java.io.IOException;
 import org.springframework.core.Ordered;
 
-/** Notes the {@link RequestStart}, before anything can open a persistence context. */
+/**
+ * Lets coherent caches store values while a session of JPA or Hibernate stays open for a whole web request. It notes when the request
+ * began, so it must come before the filter that opens the session. The starter installs it; without Spring Boot, add it yourself.
+ */
 public final class RequestStartFilter implements Filter, Ordered {
+    /** For the servlet container. */
+    public RequestStartFilter() {}
+
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;

@@ -1,0 +1,178 @@
+package io.whatnot.spring;
+
+import io.whatnot.client.NamespaceManager;
+import io.whatnot.spring.cache.Adapter;
+import io.whatnot.spring.cache.CacheAnnotations;
+import io.whatnot.spring.cache.NamedCache;
+import io.whatnot.spring.tables.DataSourceWrapper;
+import io.whatnot.spring.tables.Spelling;
+import io.whatnot.spring.tables.TableCaches;
+import io.whatnot.spring.tables.TableName;
+import io.whatnot.spring.tables.WrongTableException;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.springframework.beans.factory.NoSuchBeanDefinitionException;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.NamedBeanHolder;
+import org.springframework.util.ClassUtils;
+
+/** Starts the caches with tables when the migrations have run, and stops an application for which they could not keep their promise. */
+final class TablesStart implements SmartInitializingSingleton {
+    private static final String JTA = "org.springframework.transaction.jta.JtaTransactionManager";
+    private static final String OR_BY_HAND = ", or remove the property and evict by hand.";
+
+    private final TableCaches caches;
+    private final DataSourceWrapper wrapper;
+    private final Map<String, List<String>> lists;
+    private final ConfigurableListableBeanFactory beans;
+
+    TablesStart(
+            TableCaches caches,
+            DataSourceWrapper wrapper,
+            Map<String, List<String>> lists,
+            ConfigurableListableBeanFactory beans) {
+        this.caches = caches;
+        this.wrapper = wrapper;
+        this.lists = lists;
+        this.beans = beans;
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        if (lists.isEmpty()) {
+            return;
+        }
+        refuseJta();
+        NamedBeanHolder<DataSource> database = database();
+        CoherentCacheManager manager = manager();
+        if (has("org.hibernate.SessionFactory") && has("org.springframework.orm.jpa.EntityManagerFactoryInfo")) {
+            refuseTablesOf(CachedTables.ofHibernate(
+                    beans)); // it also waits for a schema that Hibernate creates in the background
+        }
+        Map<NamedCache, List<String>> byCache = new LinkedHashMap<>();
+        lists.forEach((name, tables) -> byCache.put(manager.named(name), tables));
+        try {
+            caches.start(byCache, database.getBeanInstance());
+        } catch (WrongTableException e) {
+            throw new WrongPropertyException(e.problem(), e.action());
+        } catch (SQLException e) {
+            throw new IllegalStateException(
+                    property() + " is set, but the tables of the database can't be looked up: " + e.getMessage(), e);
+        }
+        closeClientAfterUsersOf(database.getBeanName());
+        warnOfMisspelledCaches();
+    }
+
+    private String property() {
+        return propertyOf(lists.keySet().iterator().next());
+    }
+
+    private static String propertyOf(String cache) {
+        return "whatnot.cache.caches." + cache + ".tables";
+    }
+
+    private boolean has(String type) {
+        return ClassUtils.isPresent(type, beans.getBeanClassLoader());
+    }
+
+    private void refuseJta() {
+        for (String bean : beans.getBeanDefinitionNames()) {
+            for (Class<?> type = beans.getType(bean, false); type != null; type = type.getSuperclass()) {
+                if (type.getName().equals(JTA)) {
+                    throw new WrongPropertyException(
+                            property() + " is set, but the application uses JTA, which commits without the data source",
+                            "Use local transactions" + OR_BY_HAND);
+                }
+            }
+        }
+    }
+
+    private NamedBeanHolder<DataSource> database() {
+        NamedBeanHolder<DataSource> database;
+        try {
+            database = beans.resolveNamedBean(DataSource.class);
+        } catch (NoSuchBeanDefinitionException e) {
+            throw new WrongPropertyException(
+                    property() + " needs one DataSource, but the application has "
+                            + List.of(beans.getBeanNamesForType(DataSource.class)),
+                    "Set spring.datasource.url, or mark the DataSource with these tables as @Primary.");
+        }
+        if (!wrapper.hasWrapped(database.getBeanName())) {
+            throw new WrongPropertyException(
+                    property() + " is set, but the DataSource \"" + database.getBeanName()
+                            + "\" was created before the cache could see its statements",
+                    "Declare it by a @Bean method in this context, and let no post-processor depend on it"
+                            + OR_BY_HAND);
+        }
+        return database;
+    }
+
+    private CoherentCacheManager manager() {
+        for (CoherentCacheManager manager : beans.getBeanProvider(CoherentCacheManager.class)) {
+            if (manager.hasGuards()) {
+                return manager;
+            }
+        }
+        throw new WrongPropertyException(
+                property()
+                        + " is set, but the application defines its own CacheManager, which would not follow these tables",
+                "Remove that bean" + OR_BY_HAND);
+    }
+
+    /** After a change by plain JDBC, the next load would get Hibernate's old entity. */
+    private void refuseTablesOf(Map<String, String> cachedByHibernate) {
+        lists.forEach((cache, tables) -> tables.forEach(table -> {
+            String role = cachedByHibernate.get(TableName.parse(table).table());
+            if (role != null) {
+                throw new WrongPropertyException(
+                        propertyOf(cache) + " has \"" + table + "\", which Hibernate's second-level cache keeps for "
+                                + role + ", so a load could get old values from there",
+                        "Remove @Cache and @Cacheable from " + role + OR_BY_HAND);
+            }
+        }));
+    }
+
+    /** Beans may still write while they are destroyed, and a closed client would refuse that. */
+    private void closeClientAfterUsersOf(String database) {
+        for (String client : beans.getBeanNamesForType(NamespaceManager.class, false, false)) {
+            Set<String> users = reachable(database, beans::getDependentBeans);
+            users.removeAll(reachable(client, beans::getDependenciesForBean));
+            users.remove(database);
+            users.forEach(user -> beans.registerDependentBean(client, user));
+        }
+    }
+
+    private static Set<String> reachable(String first, Function<String, String[]> next) {
+        Set<String> found = new HashSet<>(Set.of(first));
+        Deque<String> open = new ArrayDeque<>(found);
+        while (!open.isEmpty()) {
+            Stream.of(next.apply(open.remove())).filter(found::add).forEach(open::add);
+        }
+        return found;
+    }
+
+    /** The cache that was meant would never be evicted. Spring Boot also drops characters such as colons from the names of properties. */
+    private void warnOfMisspelledCaches() {
+        Set<String> used = new CacheAnnotations(beans).cacheNames();
+        for (String listed : lists.keySet()) {
+            used.stream()
+                    .filter(name ->
+                            !used.contains(listed) && !lists.containsKey(name) && Spelling.distance(listed, name) <= 2)
+                    .forEach(name -> Adapter.LOG.warn(
+                            "No annotation names the cache of {}, and the cache \"{}\" follows no tables. If you have meant that one, write whatnot.cache.caches[{}].tables.",
+                            propertyOf(listed),
+                            name,
+                            name));
+        }
+    }
+}

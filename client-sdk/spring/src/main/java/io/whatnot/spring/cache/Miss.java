@@ -1,0 +1,55 @@
+package io.whatnot.spring.cache;
+
+import io.whatnot.cache.CoherentCache.Lookup;
+import io.whatnot.cache.internal.CacheScope;
+import io.whatnot.cache.internal.Reason;
+import io.whatnot.cache.internal.SourceAge;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache.ValueWrapper;
+
+/** A read that got no value, and whose load may store one. Create it on the reading thread, before the load. */
+final class Miss {
+    final Object key;
+
+    /** That of the thread that has missed. */
+    final @Nullable CacheScope scope;
+
+    private final NamedCache cache;
+    private final Lookup<ValueWrapper> lookup;
+    private final ReadGuard.Load load;
+
+    Miss(NamedCache cache, Object key, Lookup<ValueWrapper> lookup, @Nullable CacheScope scope) {
+        this.cache = cache;
+        this.key = key;
+        this.lookup = lookup;
+        this.scope = scope;
+        this.load = cache.guard().beginLoad();
+    }
+
+    /** Whether its thread reads what any other would, so that they can share a load. Ask before the load. */
+    boolean readsCurrentData() {
+        return scope == null && load.age() == null;
+    }
+
+    boolean canStore() {
+        return lookup.canStore();
+    }
+
+    /** Stores the value, now or at the commit, if that is safe. */
+    void store(Supplier<ValueWrapper> value) {
+        SourceAge age = load.age();
+        if (age != null && !cache.core().isProven(age, lookup)) {
+            return;
+        }
+        if (scope == null) {
+            lookup.store(value.get());
+        } else {
+            scope.offer(cache.core(), key, lookup, value);
+        }
+    }
+
+    void discard(Reason why) {
+        cache.core().isProven(new SourceAge.Unknown(why), lookup);
+    }
+}

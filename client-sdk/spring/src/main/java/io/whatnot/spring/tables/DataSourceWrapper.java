@@ -1,0 +1,126 @@
+package io.whatnot.spring.tables;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.sql.Connection;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import net.ttddyy.dsproxy.ConnectionIdManager;
+import net.ttddyy.dsproxy.ConnectionInfo;
+import net.ttddyy.dsproxy.proxy.ProxyConfig;
+import net.ttddyy.dsproxy.proxy.ProxyJdbcObject;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Gives the connections of each data source bean a {@link ConnectionListener}. The proxy is a subclass, so the pool can still be injected by
+ * its own type. It comes before other post-processors, so that it is nearest to the pool.
+ */
+public final class DataSourceWrapper implements BeanPostProcessor, PriorityOrdered {
+    private static final boolean HAS_SPRING_JDBC = ClassUtils.isPresent(
+            "org.springframework.jdbc.datasource.DelegatingDataSource", DataSourceWrapper.class.getClassLoader());
+
+    /** The library's own would keep a set of the open connections. It also marks the connections that have a listener. */
+    private static final ConnectionIdManager NO_IDS = new ConnectionIdManager() {
+        @Override
+        public String getId(Connection connection) {
+            return "";
+        }
+
+        @Override
+        public void addClosedId(String id) {}
+
+        @Override
+        public Set<String> getOpenConnectionIds() {
+            return Set.of();
+        }
+    };
+
+    private final TableCaches all;
+    private final @Nullable ClassLoader classes;
+    private final Set<String> wrapped = ConcurrentHashMap.newKeySet();
+
+    public DataSourceWrapper(TableCaches all, @Nullable ClassLoader classes) {
+        this.all = all;
+        this.classes = classes;
+    }
+
+    @Override
+    public int getOrder() {
+        return LOWEST_PRECEDENCE;
+    }
+
+    /** False for a bean that was created before this post-processor, or elsewhere. */
+    public boolean hasWrapped(String bean) {
+        return wrapped.contains(bean);
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof DataSource source) {
+            wrapped.add(name);
+            return wrap(source);
+        }
+        return bean;
+    }
+
+    private DataSource wrap(DataSource source) {
+        if (source instanceof WrappedDataSource) {
+            return source;
+        }
+        // Transaction managers look behind some of these, and a lazy one must not be asked for its auto-commit.
+        if (HAS_SPRING_JDBC && source instanceof DelegatingDataSource outer && outer.getTargetDataSource() != null) {
+            outer.setTargetDataSource(wrap(outer.getTargetDataSource()));
+            return source;
+        }
+        ProxyFactory proxy = new ProxyFactory(source);
+        proxy.setProxyTargetClass(canExtend(source.getClass()));
+        proxy.addInterface(WrappedDataSource.class);
+        proxy.addAdvice((MethodInterceptor) call -> invoke(call, source));
+        return (DataSource) proxy.getProxy(classes);
+    }
+
+    private static boolean canExtend(Class<?> type) {
+        return Modifier.isPublic(type.getModifiers())
+                && !Modifier.isFinal(type.getModifiers())
+                && Stream.of(type.getMethods())
+                        .noneMatch(method ->
+                                method.getName().equals("getConnection") && Modifier.isFinal(method.getModifiers()));
+    }
+
+    private @Nullable Object invoke(MethodInvocation call, DataSource original) throws Throwable {
+        Method method = call.getMethod();
+        if (method.getDeclaringClass() == WrappedDataSource.class) {
+            return new WrappedDataSource.Original(original);
+        } else if (method.getParameterCount() == 1 && call.getArguments()[0] == WrappedDataSource.class) {
+            return method.getName().equals("unwrap") ? ((ProxyMethodInvocation) call).getProxy() : true;
+        }
+        Object result = call.proceed();
+        return result instanceof Connection connection && method.getReturnType() == Connection.class
+                ? listenTo(connection)
+                : result;
+    }
+
+    private Connection listenTo(Connection connection) {
+        if (connection instanceof ProxyJdbcObject inner
+                && inner.getProxyConfig().getConnectionIdManager().equals(NO_IDS)) {
+            return connection; // a router has got it from another bean
+        }
+        ConnectionListener listener = new ConnectionListener(all, connection);
+        ProxyConfig config = ProxyConfig.Builder.create()
+                .connectionIdManager(NO_IDS)
+                .queryListener(listener)
+                .methodListener(listener)
+                .build();
+        return config.getJdbcProxyFactory().createConnection(connection, new ConnectionInfo(), config);
+    }
+}

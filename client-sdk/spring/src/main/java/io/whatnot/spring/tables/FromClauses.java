@@ -1,0 +1,92 @@
+package io.whatnot.spring.tables;
+
+import java.util.BitSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Gets the tokens of one statement, and reports the names in the places of tables in its FROM clauses. Columns often have such names too. */
+final class FromClauses {
+    private static final Set<String> VERBS = Set.of("select", "update", "delete");
+    private static final Set<String> BEFORE_TABLE = Set.of("only", "lateral", "[", "]", "{", "oj");
+    private static final Set<String> AFTER_CLAUSE = Set.of(
+            "where",
+            "group",
+            "having",
+            "window",
+            "order",
+            "limit",
+            "offset",
+            "fetch",
+            "for",
+            "union",
+            "intersect",
+            "except",
+            "returning",
+            "values");
+
+    private final Consumer<String> read;
+
+    // For each depth of parentheses. FROM also stands in functions, as in extract(year from born).
+    private final BitSet hasVerb = new BitSet();
+    private final BitSet isInClause = new BitSet();
+    private int depth;
+
+    private boolean expectsTable;
+    private boolean hasOuterClause;
+    private String previous = "";
+
+    /** It is the table, unless a dot or a parenthesis follows. */
+    private @Nullable String name;
+
+    FromClauses(Consumer<String> read) {
+        this.read = read;
+    }
+
+    /** Whether one stands outside of all parentheses. */
+    boolean hasOuterClause() {
+        return hasOuterClause;
+    }
+
+    void accept(SqlTokens token) {
+        String code = token.code();
+        boolean isQualified = name != null && code.equals(".");
+        if (!isQualified && !code.equals("(")) {
+            end();
+        }
+        name = null;
+        boolean wasExpected = expectsTable;
+        expectsTable = isQualified;
+        if (code.equals("(")) {
+            hasVerb.clear(++depth);
+            isInClause.set(depth, wasExpected);
+            expectsTable = wasExpected;
+        } else if (code.equals(")")) {
+            depth = Math.max(0, depth - 1);
+        } else if (previous.equals(".")) {
+            name = wasExpected && token.isName() ? token.text() : null; // a column may have the name of a keyword
+        } else if (VERBS.contains(code) || AFTER_CLAUSE.contains(code) || code.equals("with")) {
+            hasVerb.set(depth, hasVerb.get(depth) || VERBS.contains(code));
+            isInClause.clear(depth);
+        } else if (code.equals("from") && hasVerb.get(depth) && !previous.equals("distinct")) {
+            isInClause.set(depth);
+            hasOuterClause |= depth == 0;
+            expectsTable = true;
+        } else if (code.equals("join") || code.equals("straight_join") || (code.equals(",") && isInClause.get(depth))) {
+            expectsTable = true;
+        } else if (wasExpected && BEFORE_TABLE.contains(code)) {
+            expectsTable = true;
+        } else if (wasExpected && token.isName()) {
+            name = token.text();
+        }
+        previous = code;
+    }
+
+    /** Call it after the last token. */
+    void end() {
+        if (name != null) {
+            read.accept(name);
+            name = null;
+        }
+    }
+}

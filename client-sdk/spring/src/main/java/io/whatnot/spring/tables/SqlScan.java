@@ -1,0 +1,165 @@
+package io.whatnot.spring.tables;
+
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The tables that a text of SQL writes and reads, found in linear time. A query writes nothing, and a plain INSERT, UPDATE or DELETE
+ * only its table. Any other text writes each table that it mentions. Names are in lower case, without schemas and quotes.
+ */
+final class SqlScan {
+    /** With more names than this, it counts as a write of all tables. */
+    private static final int NAMES_MAX = 10_000;
+
+    private static final Set<String> BEGINS_TRANSACTION = Set.of("begin", "start", "autocommit");
+    private static final Set<String> DEFINITIONS = Set.of("alter", "create", "drop", "load", "rename", "truncate");
+
+    private final Predicate<String> isRelevant;
+    private final Map<String, Set<Change>> targets = new HashMap<>();
+    private final Set<String> mentioned = new HashSet<>();
+    private final Set<String> read = new HashSet<>();
+    private boolean isUnderstood = true;
+    private boolean mayHideCodeInLiterals;
+    private boolean cascades;
+    private boolean mayCommit;
+    private boolean mayBegin;
+
+    private SqlScan(Predicate<String> isRelevant) {
+        this.isRelevant = isRelevant;
+    }
+
+    /** @param isRelevant tells the names of tables, and their words, from those that the scan may forget */
+    static SqlScan of(String sql, Predicate<String> isRelevant) {
+        SqlScan scan = new SqlScan(isRelevant);
+        scan.readStatements(sql);
+        if (!scan.isUnderstood) {
+            scan.collectWords(scan.mayHideCodeInLiterals ? SqlTokens.ofAllText(sql) : SqlTokens.ofCode(sql));
+        }
+        return scan;
+    }
+
+    /** How it may change the table itself. */
+    Set<Change> changesOf(String table) {
+        boolean isMentioned = !isUnderstood
+                && (mentioned.size() + targets.size() >= NAMES_MAX || mentioned.containsAll(SqlTokens.wordsOf(table)));
+        if (isMentioned) {
+            return cascades ? EnumSet.allOf(Change.class) : EnumSet.range(Change.INSERT, Change.DELETE);
+        }
+        return targets.getOrDefault(table, Set.of());
+    }
+
+    boolean writes() {
+        return !isUnderstood || !targets.isEmpty();
+    }
+
+    /** The names after FROM and JOIN in its queries. It may miss some. */
+    Set<String> read() {
+        return read;
+    }
+
+    /** Whether it may commit the transaction, as any DDL does in MySQL. */
+    boolean mayCommit() {
+        return mayCommit;
+    }
+
+    /** Whether it may begin a transaction although the connection has auto-commit. */
+    boolean mayBegin() {
+        return mayBegin;
+    }
+
+    /** Adds the writes of another text. */
+    void add(SqlScan other) {
+        other.targets.forEach(this::addTarget);
+        other.mentioned.forEach(this::mention);
+        isUnderstood &= other.isUnderstood;
+        cascades |= other.cascades;
+    }
+
+    private void readStatements(String sql) {
+        SqlTokens tokens = SqlTokens.ofCode(sql);
+        SqlStatement statement = new SqlStatement(this::addRead);
+        int count = 0;
+        while (tokens.next()) {
+            if (tokens.code().equals(";")) {
+                count += add(statement);
+                statement = new SqlStatement(this::addRead);
+            } else {
+                statement.accept(tokens);
+            }
+        }
+        count += add(statement);
+        if (tokens.isAmbiguous()) {
+            readAmbiguous(sql, count);
+        }
+    }
+
+    /** Returns 0 for an empty statement, and otherwise 1. */
+    private int add(SqlStatement statement) {
+        if (statement.isEmpty()) {
+            return 0;
+        }
+        statement.end();
+        mayCommit |= !statement.isDataStatement();
+        mayBegin |= statement.hasLeadingWord(BEGINS_TRANSACTION);
+        if (!statement.isReadOnly()) {
+            statement.plainWrite().ifPresentOrElse(write -> addTarget(write.table(), write.changes()), () -> {
+                isUnderstood = false;
+                mayHideCodeInLiterals |= !statement.isDataStatement();
+            });
+        }
+        return 1;
+    }
+
+    /** Any literal or comment may be code. So only a single query stays harmless, if it has no writing keyword anywhere. */
+    private void readAmbiguous(String sql, int statements) {
+        SqlStatement whole = new SqlStatement(table -> {});
+        boolean hasSeveral = false;
+        boolean hasEnded = false;
+        boolean hasDefinition = false;
+        for (SqlTokens tokens = SqlTokens.ofAllText(sql); tokens.next(); ) {
+            hasSeveral |= hasEnded;
+            hasEnded = tokens.code().equals(";");
+            mayBegin |= hasSeveral && BEGINS_TRANSACTION.contains(tokens.code());
+            hasDefinition |= hasSeveral && DEFINITIONS.contains(tokens.code());
+            whole.accept(tokens);
+        }
+        mayCommit |= hasSeveral || statements == 0;
+        if (statements != 1 || writes() || whole.hasWritingKeyword() || hasDefinition) {
+            isUnderstood = false;
+            mayHideCodeInLiterals = true;
+        }
+    }
+
+    private void collectWords(SqlTokens tokens) {
+        while (tokens.next()) {
+            if (tokens.isName()) {
+                cascades |= tokens.code().equals("cascade");
+                SqlTokens.wordsOf(tokens.text()).forEach(this::mention);
+            }
+        }
+    }
+
+    private void mention(String word) {
+        if (mentioned.size() < NAMES_MAX && isRelevant.test(word)) {
+            mentioned.add(word);
+        }
+    }
+
+    private void addTarget(String table, Set<Change> changes) {
+        if (targets.size() >= NAMES_MAX) {
+            isUnderstood = false;
+        } else {
+            targets.computeIfAbsent(table, same -> EnumSet.noneOf(Change.class)).addAll(changes);
+        }
+    }
+
+    private void addRead(String table) {
+        if (read.size() < NAMES_MAX && isRelevant.test(table)) {
+            read.add(table);
+        }
+    }
+}

@@ -1,0 +1,241 @@
+package io.whatnot.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.whatnot.spring.tables.WrappedDataSource;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
+import jakarta.persistence.Table;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.hibernate.annotations.Cache;
+import org.hibernate.annotations.CacheConcurrencyStrategy;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration;
+import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+
+/** How an application with lists of tables starts and stops. */
+final class TablesStartTest extends TableInstances {
+    private static final String TABLES = "whatnot.cache.caches.roles.tables";
+
+    private final ApplicationContextRunner application = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(
+                    DataSourceAutoConfiguration.class,
+                    WhatnotAutoConfiguration.class,
+                    WhatnotCacheAutoConfiguration.class))
+            .withPropertyValues(
+                    "spring.datasource.url=" + url,
+                    "whatnot.endpoints=local",
+                    "whatnot.namespace=shop",
+                    "whatnot.cache.enabled=true");
+    private final ApplicationContextRunner withTables = application.withPropertyValues(TABLES + "=role");
+
+    private static void assertFollows(TableInstance instance) {
+        instance.role();
+        assertThat(instance.hasHit()).isTrue();
+        instance.transactions.executeWithoutResult(status -> {
+            instance.jdbc.update("update role set name = 'new'");
+            TwoInstances.inThread(instance::role).join();
+        });
+        assertThat(instance.role()).isEqualTo("new/1");
+    }
+
+    @Test
+    void withoutTheOptionNothingIsWrapped() {
+        application
+                .withPropertyValues("whatnot.cache.caches.tables.maximum-size=1")
+                .run(context ->
+                        assertThat(context.getBean(DataSource.class)).isExactlyInstanceOf(HikariDataSource.class));
+    }
+
+    @Test
+    void thePoolKeepsItsTypeAndItsMetersAndIsClosed() throws SQLException {
+        TableInstance instance = start();
+        HikariDataSource pool = instance.context.getBean(HikariDataSource.class);
+
+        try (Connection connection = pool.getConnection()) {
+            assertThat(connection.isValid(0)).isTrue();
+            assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isOne();
+            assertThat(instance.context
+                            .getBean(DataSourcePoolMetadataProvider.class)
+                            .getDataSourcePoolMetadata(new LazyConnectionDataSourceProxy(pool))
+                            .getActive())
+                    .isOne();
+        }
+        assertThat(WrappedDataSource.original(pool)).isExactlyInstanceOf(HikariDataSource.class);
+        instance.close();
+        assertThat(pool.isClosed()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lazy", "aware", "router", "final"})
+    void anyKindOfDataSourceIsFollowed(String kind) {
+        DataSource plain = new DriverManagerDataSource(url);
+        assertFollows(start(context -> context.registerBean(DataSource.class, () -> switch (kind) {
+            case "lazy" -> new LazyConnectionDataSourceProxy(plain);
+            case "aware" -> new TransactionAwareDataSourceProxy(plain);
+            case "router" -> routerTo(plain);
+            default -> {
+                org.h2.jdbcx.JdbcDataSource h2 = new org.h2.jdbcx.JdbcDataSource();
+                h2.setURL(url.replace(";USER=sa", ""));
+                h2.setUser("sa");
+                yield h2;
+            }
+        })));
+    }
+
+    private static DataSource routerTo(DataSource target) {
+        AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
+            @Override
+            protected Object determineCurrentLookupKey() {
+                return "only";
+            }
+        };
+        router.setTargetDataSources(Map.of("only", target));
+        return router;
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "=ROLE",
+                "= \"Role\" , audit,",
+                "=public.role",
+                "=`PUBLIC`.`role`",
+                "[0]='role'",
+                "[0]=audit, [role]"
+            })
+    void aNameMayBeWrittenInAnyUsualWay(String list) {
+        assertFollows(start(TABLES + list));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "roles | Did you mean \"ROLE\"?",
+                "audit role | with commas",
+                "other.role | no such table",
+                "role_names | is a view",
+                "',' | is empty"
+            })
+    void aWrongNameStopsTheStart(String list, String advice) {
+        assertThatThrownBy(() -> start(TABLES + "=" + list))
+                .hasStackTraceContaining(TABLES)
+                .hasStackTraceContaining(advice);
+    }
+
+    @Test
+    void soDoesWhatWouldBreakThePromise() {
+        withTables
+                .withBean("one", DataSource.class, () -> new DriverManagerDataSource(url))
+                .withBean("other", DataSource.class, () -> new DriverManagerDataSource(url))
+                .run(context -> assertThat(context).getFailure().hasMessageContainingAll("[one, other]", "@Primary"));
+        withTables
+                .withInitializer(context ->
+                        context.getBeanFactory().registerSingleton("given", new DriverManagerDataSource(url)))
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("\"given\" was created before"));
+        withTables
+                .withBean(ConcurrentMapCacheManager.class)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("its own CacheManager"));
+        application
+                .withPropertyValues("whatnot.cache.defaults.tables=role")
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("its own list"));
+        withTables
+                .withBean(LocalContainerEntityManagerFactoryBean.class, this::unit)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContainingAll("second-level cache", Role.class.getName()));
+    }
+
+    @Entity
+    @Table(name = "Role")
+    @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)
+    static class Role {
+        @Id
+        int id;
+    }
+
+    private LocalContainerEntityManagerFactoryBean unit() {
+        LocalContainerEntityManagerFactoryBean unit = new LocalContainerEntityManagerFactoryBean();
+        unit.setDataSource(new DriverManagerDataSource(url));
+        unit.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+        unit.setManagedTypes(PersistenceManagedTypes.of(Role.class.getName()));
+        unit.setJpaPropertyMap(Map.of("hibernate.cache.region.factory_class", "whatnot"));
+        return unit;
+    }
+
+    @Test
+    void theLogWarnsOfAListThatHasNoEffect(CapturedOutput log) {
+        withTables
+                .withPropertyValues("whatnot.cache.enabled=false")
+                .run(context -> assertThat(log).contains("lists tables, but whatnot.cache.enabled is not true"));
+        withTables
+                .withUserConfiguration(CachingInstance.Caching.class, CachingInstance.Catalog.class)
+                .withPropertyValues("whatnot.cache.caches.Product.tables=audit")
+                .run(context -> assertThat(log).containsOnlyOnce("write whatnot.cache.caches[products].tables"));
+    }
+
+    record Migration(DataSource database, String sql) implements InitializingBean {
+        @Override
+        public void afterPropertiesSet() {
+            new JdbcTemplate(database).execute(sql);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"delete from org, false", "update org set name = null, true", "set @role = 1, true"})
+    void aMigrationEvictsWhenTheClusterIsThere(String sql, boolean keepsEntries) {
+        TableInstance running = start();
+        running.role();
+
+        start(context ->
+                context.registerBean(Migration.class, () -> new Migration(context.getBean(DataSource.class), sql)));
+
+        assertThat(running.hasHit()).isEqualTo(keepsEntries);
+    }
+
+    static final class Farewell implements DisposableBean {
+        private final DataSource database;
+
+        Farewell(DataSource database) {
+            this.database = database;
+        }
+
+        @Override
+        public void destroy() {
+            new JdbcTemplate(database).execute("update role set name = 'new'");
+        }
+    }
+
+    @Test
+    void aBeanCanStillWriteWhileItIsDestroyed() {
+        withTables
+                .withUserConfiguration(Farewell.class)
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(otherProgram.queryForObject("select name from role", String.class))
+                .isEqualTo("new");
+    }
+}

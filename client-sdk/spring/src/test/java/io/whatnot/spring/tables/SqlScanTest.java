@@ -1,0 +1,146 @@
+package io.whatnot.spring.tables;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Each case is a statement, an arrow, and what is expected. */
+final class SqlScanTest {
+    private static final List<String> TABLES = List.of("audit", "menu", "order items", "role");
+
+    private static SqlScan scan(String example) {
+        return SqlScan.of(example.substring(0, example.lastIndexOf("=>")), word -> true);
+    }
+
+    private static String expected(String example) {
+        return example.substring(example.lastIndexOf("=>") + 2).strip();
+    }
+
+    private static String written(SqlScan scan) {
+        return TABLES.stream().filter(table -> !scan.changesOf(table).isEmpty()).collect(Collectors.joining(","));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "insert into role values (1) => role",
+                "INSERT IGNORE INTO `shop`.`Role`(id) VALUES (1) => role",
+                "insert into audit (role, menu) select name, 1 from role => audit",
+                "insert into audit values ('update role set', 'it''s') -- delete from menu => audit",
+                "insert into audit values (1) on conflict (id) do update set role = 1 => audit",
+                "insert into audit values (insert('a', 1, 1, 'b')) on duplicate key update role = 1 => audit",
+                "/* role */ update \"public\" . \"audit\" a set role = (select 1 from menu) => audit",
+                "update only audit as a set role = 1 where role is distinct from 2 => audit",
+                "update \"Order Items\" set role = 1 => order items",
+                "\uFEFF--role\ndelete from audit a1_0 where a1_0.role = ? => audit",
+                "#role\ndelete from audit; => audit",
+                "update audit set role = $1; delete from menu => audit,menu",
+                "update role_menu set role = 1 =>",
+            })
+    void aPlainStatementWritesOnlyItsTable(String example) {
+        assertThat(written(scan(example))).isEqualTo(expected(example));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "select updated_at, 'delete from role' from role for update =>",
+                "(select replace(name, 'a', 'b'), insert(name, 1, 1, 'c'), merge from role) for no key update =>",
+                "with r as (select * from role) select * from r =>",
+                "select data #> '{a}' from role where name like ? escape '\\' for update =>",
+                "select $$it's$$ from role; =>",
+                "SET ROLE admin =>",
+                "reset role =>",
+                "lock table role in share mode =>",
+                " =>",
+            })
+    void aQueryOrASettingWritesNothing(String example) {
+        assertThat(scan(example).writes()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "with gone as (delete from role returning id) select * from gone, audit => audit,role",
+                "with new as (insert into role values (1) returning id) insert into audit select * from new => audit,role",
+                "select * from final table (update role set name = 'menu') => role",
+                "update audit, role set role.name = 1 => audit,role",
+                "update audit a join role r on r.id = a.id set r.name = 1 => audit,role",
+                "update r set name = 1 from role r => role",
+                "update [order items] set name = 1 => order items",
+                "delete r from role r => role",
+                "delete from audit, role using audit join role => audit,role",
+                "insert all into audit values (1) into role values (1) select 1 from dual => audit,role",
+                "insert role values (1) => role",
+                "merge into role using menu on 1 = 1 when matched then delete => menu,role",
+                "replace into role values ('menu') => role",
+                "truncate role => role",
+                "alter table menu rename to role => menu,role",
+                "explain analyze delete from role => role",
+                "set statement max_statement_time=1 for update role set name = 1 => role",
+                "do $$begin update role set name = 1; end$$ => role",
+                "execute immediate 'delete from role' => role",
+                "{call refresh('role')} => role",
+                "/*!50000update role set name = 1*/ => role",
+                "select 'a\\''; update role set name = '' => role",
+                "select 'a\\''; truncate role; -- ' => role",
+                "select 1--1; delete from role => role",
+                "select 1 /* /* */ ' */; delete from role; -- ' => role",
+                "select $a$'$a$; delete from role; -- ' => role",
+                "select 1 # '\n; delete from role; -- ' => role",
+            })
+    void anyOtherWritesEachTableThatItMentions(String example) {
+        assertThat(written(scan(example))).isEqualTo(expected(example));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "select role, a.menu from audit a where role = 1 order by role, menu => audit",
+                "select 1 from shop.role r, \"Order Items\" left join (menu m join audit on m.order = 1) on true => audit,menu,order items,role",
+                "select (select 1 from role), extract(year from menu) from (select audit from [x]) y => role",
+                "select 1 from role join audit on role.id is distinct from menu, menu(1) => audit,role",
+                "select 1 from audit union select role, menu from role => audit,role",
+            })
+    void onlyTheTablesOfFromClausesAreRead(String example) {
+        assertThat(TABLES.stream().filter(scan(example).read()::contains).collect(Collectors.joining(",")))
+                .isEqualTo(expected(example));
+    }
+
+    @Test
+    void theKindOfAChangeDecidesItsCascades() {
+        assertThat(scan("insert into role values (1) =>").changesOf("role")).containsExactly(Change.INSERT);
+        assertThat(scan("insert into role values (1) on duplicate key update id = 2 =>")
+                        .changesOf("role"))
+                .containsExactly(Change.INSERT, Change.UPDATE);
+        assertThat(scan("truncate role =>").changesOf("role")).doesNotContain(Change.TRUNCATE);
+        assertThat(scan("truncate role cascade =>").changesOf("role")).contains(Change.TRUNCATE);
+    }
+
+    @Test
+    void itSeesWhatMayBeginOrCommitATransaction() {
+        assertThat(Stream.of("BEGIN", "start transaction", "set @@session.autocommit = 0", "select 1; begin"))
+                .allMatch(sql -> scan(sql + "=>").mayBegin());
+        assertThat(Stream.of("commit", "create table t (id int)", "call p()", "set autocommit = 1", "unlock tables"))
+                .allMatch(sql -> scan(sql + "=>").mayCommit());
+        assertThat(Stream.of("select start from role", "merge into role", "savepoint a", "update role set a = '\\''"))
+                .noneMatch(
+                        sql -> scan(sql + "=>").mayBegin() || scan(sql + "=>").mayCommit());
+    }
+
+    /** With quadratic time, each would take hours. */
+    @ParameterizedTest
+    @ValueSource(strings = {"(", "'", "\"", "/*", "--", "a.", "$a", ";", "'\\", "update x set a = 1;", "update "})
+    @Timeout(120)
+    void tenMegabytesOfAnythingEnd(String part) {
+        String sql = "delete from role;" + part.repeat(10_000_000 / part.length());
+
+        assertThat(written(SqlScan.of(sql, TABLES::contains))).isEqualTo("role");
+    }
+}
