@@ -141,6 +141,7 @@
                     <exclude>META-INF/*LICENSE*</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/NOTICE*</exclude>
+                    <exclude>META-INF/dsproxy.tld</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/maven/**</exclude>
                     <exclude>META-INF/native-image/**</exclude>

@@ -3,6 +3,8 @@ package io.whatnot.spring;
 import io.whatnot.spring.tables.DataSourceWrapper;
 import io.whatnot.spring.tables.TableCaches;
 import io.whatnot.spring.tables.WrappedDataSource;
+import java.util.List;
+import java.util.Map;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -15,6 +17,7 @@ import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** The beans that let caches follow their tables. Without such a cache, none of them exists, and no data source is wrapped. */
@@ -24,7 +27,8 @@ class TablesConfiguration {
     static final class IsWanted implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return WhatnotCacheAutoConfiguration.listsTables(context.getEnvironment());
+            return !WhatnotCacheAutoConfiguration.cachesWithTables(context.getEnvironment())
+                    .isEmpty();
         }
     }
 
@@ -43,10 +47,19 @@ class TablesConfiguration {
     @DependsOnDatabaseInitialization
     TablesStart whatnotTablesStart(
             TableCaches caches,
-            DataSourceWrapper wrapper,
             CacheProperties properties,
+            Environment environment,
             ConfigurableListableBeanFactory beans) {
-        return new TablesStart(caches, wrapper, properties.tablesByCache(), beans);
+        Map<String, List<String>> lists = properties.tablesByCache();
+        for (String name : WhatnotCacheAutoConfiguration.cachesWithTables(environment)) {
+            if (name.contains(".") && !lists.containsKey(name)) { // Spring Boot reports no unbound variable
+                throw new WrongPropertyException(
+                        "whatnot.cache.caches." + name
+                                + ".tables is set, but Spring Boot can't read that name of a cache; in an environment variable, each underscore separates",
+                        "Set whatnot.cache.caches[NAME].tables in a file or in SPRING_APPLICATION_JSON.");
+            }
+        }
+        return new TablesStart(caches, lists, beans);
     }
 
     /** For its meters, Spring Boot reads a field of the pool, which a proxy does not have. */

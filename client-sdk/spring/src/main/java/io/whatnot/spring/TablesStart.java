@@ -4,13 +4,13 @@ import io.whatnot.client.NamespaceManager;
 import io.whatnot.spring.cache.Adapter;
 import io.whatnot.spring.cache.CacheAnnotations;
 import io.whatnot.spring.cache.NamedCache;
-import io.whatnot.spring.tables.DataSourceWrapper;
 import io.whatnot.spring.tables.Spelling;
 import io.whatnot.spring.tables.TableCaches;
 import io.whatnot.spring.tables.TableName;
 import io.whatnot.spring.tables.WrongTableException;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -32,17 +32,11 @@ final class TablesStart implements SmartInitializingSingleton {
     private static final String OR_BY_HAND = ", or remove the property and evict by hand.";
 
     private final TableCaches caches;
-    private final DataSourceWrapper wrapper;
     private final Map<String, List<String>> lists;
     private final ConfigurableListableBeanFactory beans;
 
-    TablesStart(
-            TableCaches caches,
-            DataSourceWrapper wrapper,
-            Map<String, List<String>> lists,
-            ConfigurableListableBeanFactory beans) {
+    TablesStart(TableCaches caches, Map<String, List<String>> lists, ConfigurableListableBeanFactory beans) {
         this.caches = caches;
-        this.wrapper = wrapper;
         this.lists = lists;
         this.beans = beans;
     }
@@ -62,7 +56,13 @@ final class TablesStart implements SmartInitializingSingleton {
         Map<NamedCache, List<String>> byCache = new LinkedHashMap<>();
         lists.forEach((name, tables) -> byCache.put(manager.named(name), tables));
         try {
-            caches.start(byCache, database.getBeanInstance());
+            if (!caches.start(byCache, database.getBeanInstance())) {
+                throw new WrongPropertyException(
+                        property() + " is set, but the cache can't see the statements of the DataSource \""
+                                + database.getBeanName() + "\", which may have been created too early",
+                        "Declare it by a @Bean method in this context, and let no post-processor depend on it"
+                                + OR_BY_HAND);
+            }
         } catch (WrongTableException e) {
             throw new WrongPropertyException(e.problem(), e.action());
         } catch (SQLException e) {
@@ -98,23 +98,14 @@ final class TablesStart implements SmartInitializingSingleton {
     }
 
     private NamedBeanHolder<DataSource> database() {
-        NamedBeanHolder<DataSource> database;
         try {
-            database = beans.resolveNamedBean(DataSource.class);
+            return beans.resolveNamedBean(DataSource.class);
         } catch (NoSuchBeanDefinitionException e) {
             throw new WrongPropertyException(
                     property() + " needs one DataSource, but the application has "
                             + List.of(beans.getBeanNamesForType(DataSource.class)),
                     "Set spring.datasource.url, or mark the DataSource with these tables as @Primary.");
         }
-        if (!wrapper.hasWrapped(database.getBeanName())) {
-            throw new WrongPropertyException(
-                    property() + " is set, but the DataSource \"" + database.getBeanName()
-                            + "\" was created before the cache could see its statements",
-                    "Declare it by a @Bean method in this context, and let no post-processor depend on it"
-                            + OR_BY_HAND);
-        }
-        return database;
     }
 
     private CoherentCacheManager manager() {
@@ -166,11 +157,12 @@ final class TablesStart implements SmartInitializingSingleton {
         Set<String> used = new CacheAnnotations(beans).cacheNames();
         for (String listed : lists.keySet()) {
             used.stream()
-                    .filter(name ->
-                            !used.contains(listed) && !lists.containsKey(name) && Spelling.distance(listed, name) <= 2)
-                    .forEach(name -> Adapter.LOG.warn(
-                            "No annotation names the cache of {}, and the cache \"{}\" follows no tables. If you have meant that one, write whatnot.cache.caches[{}].tables.",
+                    .filter(name -> !used.contains(listed) && !lists.containsKey(name))
+                    .min(Comparator.comparingInt(name -> Spelling.distance(listed, name)))
+                    .ifPresent(name -> Adapter.LOG.warn(
+                            "No annotation names the cache of {}. Unless your code asks the CacheManager for \"{}\", that list has no effect. If you have meant the cache \"{}\", write whatnot.cache.caches[{}].tables.",
                             propertyOf(listed),
+                            listed,
                             name,
                             name));
         }

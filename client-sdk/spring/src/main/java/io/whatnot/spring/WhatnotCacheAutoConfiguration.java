@@ -3,6 +3,7 @@ package io.whatnot.spring;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.whatnot.client.Namespace;
 import io.whatnot.spring.tables.TableCaches;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.LoggerFactory;
@@ -74,26 +75,32 @@ public class WhatnotCacheAutoConfiguration {
         }
     }
 
-    /** Whether any cache has the option. It needs no optional module. */
-    static boolean listsTables(Environment environment) {
-        return Binder.get(environment)
+    /** The names of the caches with that option. It needs no optional module. */
+    static List<String> cachesWithTables(Environment environment) {
+        List<String> names = new ArrayList<>();
+        Binder.get(environment)
                 .bind("whatnot.cache.caches", Bindable.mapOf(String.class, Object.class))
-                .orElseGet(Map::of)
-                .values()
-                .stream()
-                .anyMatch(WhatnotCacheAutoConfiguration::hasTables);
+                .ifBound(caches -> caches.forEach((name, options) -> addIfWithTables(name, options, names)));
+        return names;
     }
 
-    private static boolean hasTables(Object options) {
-        return options instanceof Map<?, ?> map
-                && map.entrySet().stream()
-                        .anyMatch(option -> String.valueOf(option.getKey()).equalsIgnoreCase("tables")
-                                || hasTables(option.getValue()));
+    private static void addIfWithTables(String name, Object options, List<String> names) {
+        if (options instanceof Map<?, ?> map) {
+            map.forEach((option, value) -> {
+                if (String.valueOf(option).equalsIgnoreCase("tables")) {
+                    names.add(name);
+                } else {
+                    addIfWithTables(name + "." + option, value, names);
+                }
+            });
+        }
     }
 
     /** The application has no evictions of its own for such a cache. */
     static void warnOfIgnoredTables(Environment environment) {
-        if (!isEnabledIn(environment) && !isTurnedOff(environment) && listsTables(environment)) {
+        if (!isEnabledIn(environment)
+                && !isTurnedOff(environment)
+                && !cachesWithTables(environment).isEmpty()) {
             LoggerFactory.getLogger(WhatnotCacheAutoConfiguration.class)
                     .warn(
                             "A cache below whatnot.cache.caches lists tables, but whatnot.cache.enabled is not true, so no change of these tables evicts anything. Set whatnot.cache.enabled=true, or turn caching off with spring.cache.type=none.");

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -26,6 +27,7 @@ import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
@@ -89,12 +91,13 @@ final class TablesStartTest extends TableInstances {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"lazy", "aware", "router", "final"})
+    @ValueSource(strings = {"lazy", "aware", "router", "final", "covariant"})
     void anyKindOfDataSourceIsFollowed(String kind) {
         DataSource plain = new DriverManagerDataSource(url);
         assertFollows(start(context -> context.registerBean(DataSource.class, () -> switch (kind) {
             case "lazy" -> new LazyConnectionDataSourceProxy(plain);
             case "aware" -> new TransactionAwareDataSourceProxy(plain);
+            case "covariant" -> new Covariant(url);
             case "router" -> routerTo(plain);
             default -> {
                 org.h2.jdbcx.JdbcDataSource h2 = new org.h2.jdbcx.JdbcDataSource();
@@ -103,6 +106,31 @@ final class TablesStartTest extends TableInstances {
                 yield h2;
             }
         })));
+    }
+
+    interface PooledConnection extends Connection {}
+
+    /** It declares its own type of connections, as Druid does. */
+    public static class Covariant extends DriverManagerDataSource {
+        Covariant(String url) {
+            super(url);
+        }
+
+        @Override
+        public PooledConnection getConnection() throws SQLException {
+            ProxyFactory proxy = new ProxyFactory(super.getConnection());
+            proxy.addInterface(PooledConnection.class);
+            return (PooledConnection) proxy.getProxy();
+        }
+    }
+
+    static class Own extends DriverManagerDataSource {}
+
+    @Test
+    void aClassThatIsNotPublicKeepsItsTypeToo() {
+        withTables
+                .withBean(Own.class, Own::new, bean -> bean.getPropertyValues().add("url", url))
+                .run(context -> assertThat(context.getBean(DataSource.class)).isInstanceOf(Own.class));
     }
 
     private static DataSource routerTo(DataSource target) {
@@ -148,6 +176,12 @@ final class TablesStartTest extends TableInstances {
 
     @Test
     void soDoesWhatWouldBreakThePromise() {
+        application
+                .withInitializer(context -> context.getEnvironment()
+                        .getPropertySources()
+                        .addFirst(new SystemEnvironmentPropertySource(
+                                "systemEnvironment", Map.of("WHATNOT_CACHE_CACHES_USER_ROLES_TABLES", "role"))))
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("each underscore separates"));
         withTables
                 .withBean("one", DataSource.class, () -> new DriverManagerDataSource(url))
                 .withBean("other", DataSource.class, () -> new DriverManagerDataSource(url))
@@ -155,7 +189,9 @@ final class TablesStartTest extends TableInstances {
         withTables
                 .withInitializer(context ->
                         context.getBeanFactory().registerSingleton("given", new DriverManagerDataSource(url)))
-                .run(context -> assertThat(context).getFailure().hasMessageContaining("\"given\" was created before"));
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasMessageContaining("\"given\", which may have been created too early"));
         withTables
                 .withBean(ConcurrentMapCacheManager.class)
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("its own CacheManager"));

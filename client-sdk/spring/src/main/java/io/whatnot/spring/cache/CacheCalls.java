@@ -3,10 +3,13 @@ package io.whatnot.spring.cache;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.SpringProxy;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.cache.interceptor.CacheEvictOperation;
 import org.springframework.cache.interceptor.CacheInterceptor;
@@ -18,6 +21,9 @@ import org.springframework.cache.interceptor.CachePutOperation;
 public final class CacheCalls implements MethodInterceptor {
     private final CacheInterceptor spring;
 
+    /** For each method, a class in which it only reads. Asking Spring again would take a large part of a hit's time. */
+    private final Map<Method, Class<?>> plainReads = new ConcurrentHashMap<>();
+
     public CacheCalls(CacheInterceptor spring) {
         this.spring = spring;
     }
@@ -25,10 +31,17 @@ public final class CacheCalls implements MethodInterceptor {
     @Override
     public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
         Method method = invocation.getMethod();
+        Object target = invocation.getThis();
+        if (target != null && plainReads.get(method) == target.getClass()) {
+            return spring.invoke(invocation);
+        }
         Collection<CacheOperation> operations = operationsOf(invocation);
         FailureReport refusal = refusalOf(operations, method);
         boolean isReactive = Adapter.HAS_REACTOR && ReactiveCalls.returnsPublisher(method);
         if (refusal == null && !isReactive) {
+            if (target != null && !(target instanceof SpringProxy)) { // one class of proxies can have several targets
+                plainReads.putIfAbsent(method, target.getClass());
+            }
             return spring.invoke(invocation);
         }
         Class<?> type = method.getReturnType();

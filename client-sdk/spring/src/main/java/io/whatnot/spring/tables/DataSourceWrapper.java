@@ -4,7 +4,6 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.sql.Connection;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import net.ttddyy.dsproxy.ConnectionIdManager;
@@ -22,7 +21,7 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.util.ClassUtils;
 
 /**
- * Gives the connections of each data source bean a {@link ConnectionListener}. The proxy is a subclass, so the pool can still be injected by
+ * Gives the connections of each data source bean a {@link ConnectionListener}. The proxy is a subclass if possible, so the pool can still be injected by
  * its own type. It comes before other post-processors, so that it is nearest to the pool.
  */
 public final class DataSourceWrapper implements BeanPostProcessor, PriorityOrdered {
@@ -47,7 +46,6 @@ public final class DataSourceWrapper implements BeanPostProcessor, PriorityOrder
 
     private final TableCaches all;
     private final @Nullable ClassLoader classes;
-    private final Set<String> wrapped = ConcurrentHashMap.newKeySet();
 
     public DataSourceWrapper(TableCaches all, @Nullable ClassLoader classes) {
         this.all = all;
@@ -59,18 +57,9 @@ public final class DataSourceWrapper implements BeanPostProcessor, PriorityOrder
         return LOWEST_PRECEDENCE;
     }
 
-    /** False for a bean that was created before this post-processor, or elsewhere. */
-    public boolean hasWrapped(String bean) {
-        return wrapped.contains(bean);
-    }
-
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (bean instanceof DataSource source) {
-            wrapped.add(name);
-            return wrap(source);
-        }
-        return bean;
+        return bean instanceof DataSource source ? wrap(source) : bean;
     }
 
     private DataSource wrap(DataSource source) {
@@ -89,12 +78,14 @@ public final class DataSourceWrapper implements BeanPostProcessor, PriorityOrder
         return (DataSource) proxy.getProxy(classes);
     }
 
+    /** Druid's getConnection returns a class of its own, so an override could not return a proxy. */
     private static boolean canExtend(Class<?> type) {
-        return Modifier.isPublic(type.getModifiers())
+        return !Modifier.isPrivate(type.getModifiers())
                 && !Modifier.isFinal(type.getModifiers())
                 && Stream.of(type.getMethods())
-                        .noneMatch(method ->
-                                method.getName().equals("getConnection") && Modifier.isFinal(method.getModifiers()));
+                        .filter(method -> method.getName().equals("getConnection"))
+                        .allMatch(method ->
+                                method.getReturnType() == Connection.class && !Modifier.isFinal(method.getModifiers()));
     }
 
     private @Nullable Object invoke(MethodInvocation call, DataSource original) throws Throwable {
@@ -115,7 +106,7 @@ public final class DataSourceWrapper implements BeanPostProcessor, PriorityOrder
                 && inner.getProxyConfig().getConnectionIdManager().equals(NO_IDS)) {
             return connection; // a router has got it from another bean
         }
-        ConnectionListener listener = new ConnectionListener(all, connection);
+        ConnectionListener listener = all.listenerOf(connection);
         ProxyConfig config = ProxyConfig.Builder.create()
                 .connectionIdManager(NO_IDS)
                 .queryListener(listener)

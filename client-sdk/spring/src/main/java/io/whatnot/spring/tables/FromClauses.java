@@ -1,6 +1,7 @@
 package io.whatnot.spring.tables;
 
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,10 @@ final class FromClauses {
     private final BitSet isInClause = new BitSet();
     private int depth;
 
+    /** The names that WITH has given to queries. */
+    private final Set<String> defined = new HashSet<>();
+
+    private String latestName = "";
     private boolean expectsTable;
     private boolean hasOuterClause;
     private String previous = "";
@@ -58,6 +63,9 @@ final class FromClauses {
         boolean wasExpected = expectsTable;
         expectsTable = isQualified;
         if (code.equals("(")) {
+            if (previous.equals("as")) {
+                defined.add(latestName);
+            }
             hasVerb.clear(++depth);
             isInClause.set(depth, wasExpected);
             expectsTable = wasExpected;
@@ -80,13 +88,14 @@ final class FromClauses {
             name = token.text();
         }
         previous = code;
+        latestName = token.isName() && !code.equals("as") ? token.text() : latestName;
     }
 
     /** Call it after the last token. */
     void end() {
-        if (name != null) {
+        if (name != null && !defined.contains(name)) {
             read.accept(name);
-            name = null;
         }
+        name = null;
     }
 }

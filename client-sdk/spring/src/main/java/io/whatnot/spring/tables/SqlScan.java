@@ -16,7 +16,9 @@ final class SqlScan {
     private static final int NAMES_MAX = 10_000;
 
     private static final Set<String> BEGINS_TRANSACTION = Set.of("begin", "start", "autocommit");
-    private static final Set<String> DEFINITIONS = Set.of("alter", "create", "drop", "load", "rename", "truncate");
+    private static final Set<String> BEFORE_INNER_STATEMENT = Set.of("(", ")", "/", "!");
+    private static final Set<String> WRITING_VERBS =
+            Set.of("insert", "update", "delete", "merge", "alter", "create", "drop", "load", "rename", "truncate");
 
     private final Predicate<String> isRelevant;
     private final Map<String, Set<Change>> targets = new HashMap<>();
@@ -82,6 +84,7 @@ final class SqlScan {
     private void readStatements(String sql) {
         SqlTokens tokens = SqlTokens.ofCode(sql);
         SqlStatement statement = new SqlStatement(this::addRead);
+        SqlStatement first = statement;
         int count = 0;
         while (tokens.next()) {
             if (tokens.code().equals(";")) {
@@ -93,6 +96,7 @@ final class SqlScan {
         }
         count += add(statement);
         if (tokens.isAmbiguous()) {
+            isUnderstood |= count == 1 && first.hasLeadingWord(Set.of("select")); // its keywords may be in literals
             readAmbiguous(sql, count);
         }
     }
@@ -114,21 +118,20 @@ final class SqlScan {
         return 1;
     }
 
-    /** Any literal or comment may be code. So only a single query stays harmless, if it has no writing keyword anywhere. */
+    /** Any literal or comment may be code. So only a single query stays harmless, if no write can begin anywhere in its text. */
     private void readAmbiguous(String sql, int statements) {
-        SqlStatement whole = new SqlStatement(table -> {});
         boolean hasSeveral = false;
-        boolean hasEnded = false;
-        boolean hasDefinition = false;
-        for (SqlTokens tokens = SqlTokens.ofAllText(sql); tokens.next(); ) {
-            hasSeveral |= hasEnded;
-            hasEnded = tokens.code().equals(";");
+        boolean mayWrite = statements != 1 || writes();
+        String previous = "";
+        for (SqlTokens tokens = SqlTokens.ofAllText(sql); tokens.next(); previous = tokens.code()) {
+            hasSeveral |= previous.equals(";");
             mayBegin |= hasSeveral && BEGINS_TRANSACTION.contains(tokens.code());
-            hasDefinition |= hasSeveral && DEFINITIONS.contains(tokens.code());
-            whole.accept(tokens);
+            mayWrite |= hasSeveral && tokens.code().equals("replace"); // after a parenthesis, it is a function
+            mayWrite |=
+                    (hasSeveral || BEFORE_INNER_STATEMENT.contains(previous)) && WRITING_VERBS.contains(tokens.code());
         }
         mayCommit |= hasSeveral || statements == 0;
-        if (statements != 1 || writes() || whole.hasWritingKeyword() || hasDefinition) {
+        if (mayWrite) {
             isUnderstood = false;
             mayHideCodeInLiterals = true;
         }

@@ -79,10 +79,6 @@ final class SqlStatement {
         return head.isEmpty();
     }
 
-    boolean hasWritingKeyword() {
-        return writingKeywords > 0;
-    }
-
     boolean isDataStatement() {
         return QUERIES.contains(at(0).code) || DATA.contains(at(0).code);
     }
@@ -95,7 +91,7 @@ final class SqlStatement {
 
     boolean isReadOnly() {
         boolean isPrefix = at(1).code.equals("statement"); // MariaDB's SET STATEMENT ... FOR UPDATE ...
-        return !hasWritingKeyword() && (QUERIES.contains(at(0).code) || (SETTINGS.contains(at(0).code) && !isPrefix));
+        return writingKeywords == 0 && (QUERIES.contains(at(0).code) || (SETTINGS.contains(at(0).code) && !isPrefix));
     }
 
     /** Empty unless it is certain to write one table only. */

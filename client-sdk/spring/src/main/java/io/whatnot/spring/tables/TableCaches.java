@@ -22,6 +22,9 @@ public final class TableCaches {
     /** Guarded by this. */
     private final SqlScan earlyWrites = SqlScan.of("", word -> true);
 
+    /** The thread that looks the tables up, until its connection has got a listener. */
+    private volatile @Nullable Thread unseen;
+
     private volatile @Nullable Dependencies dependencies;
 
     public ReadGuard guardOf(String cache, boolean hasTables) {
@@ -31,15 +34,20 @@ public final class TableCaches {
     /**
      * Looks the tables up, and evicts for the writes so far. If that eviction fails, the client repeats it.
      *
+     * @return false if the connections of this data source have no listener
      * @throws WrongTableException if a list has a name that is no table
      */
-    public void start(Map<NamedCache, List<String>> lists, DataSource database) throws SQLException {
+    public boolean start(Map<NamedCache, List<String>> lists, DataSource database) throws SQLException {
         Dependencies found;
+        unseen = Thread.currentThread();
         try (Connection connection = database.getConnection()) {
             found = new Dependencies(lists, new Schema(connection));
             if (!connection.getAutoCommit()) {
                 connection.rollback();
             }
+        }
+        if (unseen != null) {
+            return false;
         }
         Set<NamedCache> written;
         synchronized (this) {
@@ -50,6 +58,14 @@ public final class TableCaches {
         written.forEach(
                 cache -> evictions.add(cache.core(), null, failure -> Adapter.LOG.warn("{}", failure.getMessage())));
         Adapter.await(evictions.send("the start of the application has changed tables"));
+        return true;
+    }
+
+    ConnectionListener listenerOf(Connection connection) {
+        if (Thread.currentThread().equals(unseen)) {
+            unseen = null;
+        }
+        return new ConnectionListener(this, connection);
     }
 
     /** Null before the start. */

@@ -55,6 +55,7 @@ final class SqlScanTest {
                 "with r as (select * from role) select * from r =>",
                 "select data #> '{a}' from role where name like ? escape '\\' for update =>",
                 "select $$it's$$ from role; =>",
+                "select data #>> '{delete}' from role where name = 'O\\'Neil' or name = 'update' =>",
                 "SET ROLE admin =>",
                 "reset role =>",
                 "lock table role in share mode =>",
@@ -90,6 +91,7 @@ final class SqlScanTest {
                 "/*!50000update role set name = 1*/ => role",
                 "select 'a\\''; update role set name = '' => role",
                 "select 'a\\''; truncate role; -- ' => role",
+                "with a as (select $$'$$), b as (delete from role) select '' => role",
                 "select 1--1; delete from role => role",
                 "select 1 /* /* */ ' */; delete from role; -- ' => role",
                 "select $a$'$a$; delete from role; -- ' => role",
@@ -106,6 +108,7 @@ final class SqlScanTest {
                 "select 1 from shop.role r, \"Order Items\" left join (menu m join audit on m.order = 1) on true => audit,menu,order items,role",
                 "select (select 1 from role), extract(year from menu) from (select audit from [x]) y => role",
                 "select 1 from role join audit on role.id is distinct from menu, menu(1) => audit,role",
+                "with menu as (select * from role) select * from menu => role",
                 "select 1 from audit union select role, menu from role => audit,role",
             })
     void onlyTheTablesOfFromClausesAreRead(String example) {
