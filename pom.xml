@@ -22,16 +22,16 @@
   <modules>
     <module>client-sdk/bom</module>
     <module>core</module>
-    <module>client-sdk/opentelemetry</module>
+    <module>client-sdk/integrations/opentelemetry</module>
     <module>client-sdk</module>
     <module>client-sdk/testing</module>
     <module>client-sdk/cache</module>
-    <module>client-sdk/hibernate</module>
+    <module>client-sdk/integrations/hibernate</module>
     <module>raft-node</module>
     <module>raft-node/embedded</module>
-    <module>client-sdk/hessian</module>
-    <module>client-sdk/spring</module>
-    <module>raft-node/all</module>
+    <module>client-sdk/integrations/hessian</module>
+    <module>client-sdk/integrations/spring</module>
+    <module>client-sdk/all</module>
     <module>client-sdk/cli</module>
     <module>client-sdk/samples</module>
     <module>client-sdk/api-check</module>

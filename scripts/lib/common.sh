@@ -75,7 +75,7 @@ build_programs() {
   ! is_there || return 0 # another process has built them while we waited
   # Delete old versions. Don't overwrite jars: running nodes still have them open.
   rm -rf "$root"/raft-node/target/{lib,*.jar} "$root"/client-sdk/{cli,samples}/target/{lib,*.jar}
-  build built package -pl '!conf/package,!client-sdk/api-check,!raft-node/all,!raft-node/system-tests' # they take long, and contain no program
+  build built package -pl '!conf/package,!client-sdk/api-check,!client-sdk/all,!raft-node/system-tests' # they take long, and contain no program
 }
 
 # test_nodes MAVEN_OPTION...: runs the selected system tests, whatever their tags. Fails if the options select none.
@@ -104,11 +104,11 @@ ensure_tests_built() {
 
 # The same for whatnot-all.
 ensure_all_in_one_built() {
-  is_all_in_one_built || alone build all-built -pl raft-node/all -am package
+  is_all_in_one_built || alone build all-built -pl client-sdk/all -am package
 }
 
 is_all_in_one_built() {
-  local jars=("$root"/raft-node/all/target/whatnot-all-*.jar)
+  local jars=("$root"/client-sdk/all/target/whatnot-all-*.jar)
   is_built "..${jars[0]#"$root"}" core raft-node client-sdk
 }
 

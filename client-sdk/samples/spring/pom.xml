@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Runs the tests of client-sdk/spring as an application would have it: with the starter that "./mvnw install" installed, and with the
+<!-- Runs the tests of client-sdk/integrations/spring as an application would have it: with the starter that "./mvnw install" installed, and with the
      versions of the Spring Boot that -Dspring-boot.version names. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
@@ -98,7 +98,7 @@
   </dependencies>
 
   <build>
-    <testSourceDirectory>../../spring/src/test/java</testSourceDirectory>
+    <testSourceDirectory>../../integrations/spring/src/test/java</testSourceDirectory>
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>

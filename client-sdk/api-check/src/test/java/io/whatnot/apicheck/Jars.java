@@ -18,7 +18,7 @@ final class Jars {
     private static final Pattern PROFILES = Pattern.compile("<profiles>.*</profiles>", Pattern.DOTALL);
 
     /** It has the classes of the other jars, and its own tests. */
-    private static final String REPACKAGED = "raft-node/all";
+    private static final String REPACKAGED = "all";
 
     private Jars() {}
 

@@ -19,7 +19,7 @@ import picocli.CommandLine.Model.OptionSpec;
 final class SharedReadersTest {
     private static final Path ROOT = Path.of("..", "..");
     private static final List<String> MODULES =
-            List.of("core", "raft-node", "client-sdk", "client-sdk/cli", "client-sdk/spring");
+            List.of("core", "raft-node", "client-sdk", "client-sdk/cli", "client-sdk/integrations/spring");
 
     private static final Pattern OWN_READER = Pattern.compile(
             "Files\\.(readString|readAllLines|lines|newBufferedReader|newInputStream)\\(|\\.readAllBytes\\("

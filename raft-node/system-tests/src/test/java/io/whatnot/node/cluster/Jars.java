@@ -42,7 +42,8 @@ record Jars(String name, Path checkout) {
 
     /** The jar of whatnot-all. */
     Path allInOne() {
-        return Stream.of(jarsIn("raft-node/all/target").split(File.pathSeparator, -1))
+        String module = Files.exists(checkout.resolve("client-sdk/all")) ? "client-sdk/all" : "raft-node/all"; // as in 0.5
+        return Stream.of(jarsIn(module + "/target").split(File.pathSeparator, -1))
                 .map(Path::of)
                 .filter(jar -> jar.getFileName().toString().startsWith("whatnot-all-"))
                 .findFirst()
@@ -52,7 +53,7 @@ record Jars(String name, Path checkout) {
     /** What an application with that jar and Hibernate has. The other libraries are always today's. */
     String allInOneClassPath() throws IOException {
         String ofHibernateTests =
-                Files.readString(TODAY.checkout.resolve("client-sdk/hibernate/target/test-class-path"));
+                Files.readString(TODAY.checkout.resolve("client-sdk/integrations/hibernate/target/test-class-path"));
         return Stream.concat(
                         Stream.of(allInOne().toString()),
                         Stream.of(ofHibernateTests.split(File.pathSeparator, -1))

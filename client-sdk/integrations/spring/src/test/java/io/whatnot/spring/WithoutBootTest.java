@@ -58,9 +58,9 @@ final class WithoutBootTest {
 
     @Test
     void theManualShowsThisConfiguration() throws IOException {
-        String source = Files.readString(Path.of("src/test/java/io/whatnot/samples/plain/RatesConfiguration.java"));
+        String source = Files.readString(Path.of("../../integrations/spring/src/test/java/io/whatnot/samples/plain/RatesConfiguration.java"));
 
-        assertThat(Path.of("../../docs/spring.md"))
+        assertThat(Path.of("../../../docs/spring.md"))
                 .content()
                 .contains(source.substring(source.indexOf("@Configuration")));
     }

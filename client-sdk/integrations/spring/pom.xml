@@ -5,7 +5,7 @@
     <groupId>io.whatnot</groupId>
     <artifactId>whatnot-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>whatnot-spring-boot-starter</artifactId>
   <name>Whatnot for Spring Boot</name>
