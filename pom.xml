@@ -34,8 +34,8 @@
     <module>client-sdk/all</module>
     <module>client-sdk/cli</module>
     <module>client-sdk/samples</module>
-    <module>client-sdk/api-check</module>
-    <module>raft-node/system-tests</module>
+    <module>raft-node/verification/api-check</module>
+    <module>raft-node/verification/system-tests</module>
     <module>conf/package</module>
   </modules>
 
@@ -323,7 +323,7 @@
     <profile>
       <!-- For scripts/compare. No other build needs the libraries of Whatnot's peers. -->
       <id>compare</id>
-      <modules><module>client-sdk/compare</module></modules>
+      <modules><module>raft-node/verification/compare</module></modules>
     </profile>
     <profile>
       <!-- Random and exhaustive tests at their full size; see TestSize. -->

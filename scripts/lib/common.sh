@@ -75,7 +75,7 @@ build_programs() {
   ! is_there || return 0 # another process has built them while we waited
   # Delete old versions. Don't overwrite jars: running nodes still have them open.
   rm -rf "$root"/raft-node/target/{lib,*.jar} "$root"/client-sdk/{cli,samples}/target/{lib,*.jar}
-  build built package -pl '!conf/package,!client-sdk/api-check,!client-sdk/all,!raft-node/system-tests' # they take long, and contain no program
+  build built package -pl '!conf/package,!raft-node/verification/api-check,!client-sdk/all,!raft-node/verification/system-tests' # they take long, and contain no program
 }
 
 # test_nodes MAVEN_OPTION...: runs the selected system tests, whatever their tags. Fails if the options select none.
@@ -83,7 +83,7 @@ test_nodes() {
   local log=$root/target/test-nodes-$$.log
   is_there || alone build_programs
   mkdir -p "$root/target"
-  maven_without_compiling -pl raft-node/system-tests -am -Dtests.excluded=none -Dsurefire.failIfNoSpecifiedTests=false "$@" test | tee "$log"
+  maven_without_compiling -pl raft-node/verification/system-tests -am -Dtests.excluded=none -Dsurefire.failIfNoSpecifiedTests=false "$@" test | tee "$log"
   grep -q 'Tests run: [1-9]' "$log" || die "No test matches these options: $*"
   rm "$log"
 }
@@ -115,8 +115,8 @@ is_all_in_one_built() {
 # The same for the tests of nodes and of whole clusters.
 ensure_system_tests_built() {
   is_built system-tests-built core raft-node client-sdk ||
-    { is_packaged core raft-node client-sdk && is_built ../raft-node/system-tests/target/test-class-path core raft-node client-sdk; } ||
-    alone build system-tests-built -pl raft-node/system-tests -am test-compile
+    { is_packaged core raft-node client-sdk && is_built ../raft-node/verification/system-tests/target/test-class-path core raft-node client-sdk; } ||
+    alone build system-tests-built -pl raft-node/verification/system-tests -am test-compile
 }
 
 # prepare_measurement NAME: builds the load generators, and creates the folder $work in target. The cluster in it, the generator and the folder end with the script.
@@ -227,7 +227,7 @@ ensure_class_data() {
 }
 
 system_tests_class_path() {
-  echo "$root/raft-node/system-tests/target/test-classes:$(cat "$root/raft-node/system-tests/target/test-class-path")"
+  echo "$root/raft-node/verification/system-tests/target/test-classes:$(cat "$root/raft-node/verification/system-tests/target/test-class-path")"
 }
 
 simulation_class_path() {

@@ -62,7 +62,7 @@ final class RememberedUsersTest {
     void theFileOfTheLatestReleaseOpensAndHasNoRevision(@TempDir Path folder) throws IOException {
         assertThat(start(folder).remembered()).isNull();
         Files.copy(
-                Path.of("system-tests/src/test/resources/releases/0aa40749/recorded/memory/users"),
+                Path.of("verification/system-tests/src/test/resources/releases/0aa40749/recorded/memory/users"),
                 folder.resolve("users"));
         Files.setLastModifiedTime(folder.resolve("users"), FileTime.fromMillis(7_000));
 
