@@ -92,7 +92,7 @@
     <test.output.redirected>true</test.output.redirected>
     <test.jvm.args></test.jvm.args>
     <tests.heap></tests.heap>
-    <!-- JUnit tags; docs/testing.md says what runs these tests. -->
+    <!-- JUnit tags; docs/contributors/testing.md says what runs these tests. -->
     <tests.excluded>slow,database,faults,releases,thorough,benchmark</tests.excluded>
     <!-- A small module needs only one JVM for its test classes. A large one has one or more for each core, and TestBudget limits them. -->
     <tests.jvms>1</tests.jvms>

@@ -10,7 +10,7 @@
 # You can also set each value by an environment variable or a flag, which are listed with the setting. A flag overrides the
 # environment, and the environment overrides the file.
 #
-# The limits of the whole cluster, such as the size of a value, are not in this file; see docs/limits.md.
+# The limits of the whole cluster, such as the size of a value, are not in this file; see docs/reference/limits.md.
 #
 # Sizes can have the unit KiB, MiB or GiB, and times ms, s, m, h or d: 64 MiB, 1.5s, 1h30m. A setting whose value is null, ~ or
 # left out has its default. Write "null" with quotes if you mean that text. Save the file as UTF-8.
@@ -60,7 +60,7 @@ listen:
   # Default: empty, no HTTP port      Variable: WHATNOT_LISTEN_HTTP      Flag: --listen.http=
   http: ""
 
-  # For etcd's clients, by gRPC and JSON, with TLS if tls is set: host:port, usually with the port 2379. See docs/etcd.md.
+  # For etcd's clients, by gRPC and JSON, with TLS if tls is set: host:port, usually with the port 2379. See docs/servers/etcd.md.
   # Default: empty, no such port      Variable: WHATNOT_LISTEN_ETCD      Flag: --listen.etcd=
   etcd: ""
 
@@ -70,7 +70,7 @@ listen:
 insecure: false
 
 # Encrypts all connections, from clients and between nodes. Set all three files, or none. The node checks them every ten seconds, and
-# new connections use the changed files. scripts/certs creates files for a test. See docs/security.md.
+# new connections use the changed files. scripts/certs creates files for a test. See docs/servers/security.md.
 tls:
   # A PEM file with this node's certificate, followed by intermediate certificates. The certificate must contain the host names that clients
   # connect to, and the URI urn:whatnot:node:CLUSTER, which identifies it as a node of this cluster. If it has an extended key usage,
@@ -162,7 +162,7 @@ raft:
   #   memory   A restarted node gets the data from the other nodes. If all nodes stop, the data is lost.
   #   rocksdb  On disk, in the folder raft-log below data. The data survives a stop of all nodes, but every change waits for the disks.
   # Nodes may have different settings. To change from memory to rocksdb, change the setting and restart one node after the other. For the
-  # other direction, see docs/operations.md.
+  # other direction, see docs/servers/operations.md.
   # Default: memory      Variable: WHATNOT_RAFT_LOG      Flag: --raft.log=
   log: memory
 
@@ -213,4 +213,4 @@ autopilot:
   deadAfterMillis: 0
 
 # The flag --fresh is not a setting. It deletes the node's data, and creates a new cluster. Use it only if you start all nodes of the cluster
-# with it. It deletes nothing if the previous start had it too; see docs/operations.md.
+# with it. It deletes nothing if the previous start had it too; see docs/servers/operations.md.

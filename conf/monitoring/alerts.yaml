@@ -1,4 +1,4 @@
-# Alerts for Prometheus. Add this file to rule_files. docs/monitoring.md describes the metrics.
+# Alerts for Prometheus. Add this file to rule_files. docs/servers/monitoring.md describes the metrics.
 groups:
   - name: whatnot
     rules:
@@ -8,7 +8,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The cluster has no leader, so clients can't acquire locks or change data.
-          description: There is no majority of voters that can reach each other, or Prometheus does not reach the leader. See "When something is wrong" in docs/operations.md.
+          description: There is no majority of voters that can reach each other, or Prometheus does not reach the leader. See "When something is wrong" in docs/servers/operations.md.
 
       - alert: WhatnotIsRecovering
         expr: max(whatnot_recovery_left_seconds and whatnot_leader == 1) > 0

@@ -8,7 +8,7 @@
 require() {
   local tool
   for tool in "$@"; do
-    command -v "$tool" >/dev/null || die "$tool is not on the PATH. conda-forge has it; see docs/testing.md."
+    command -v "$tool" >/dev/null || die "$tool is not on the PATH. conda-forge has it; see docs/contributors/testing.md."
   done
 }
 

@@ -45,7 +45,7 @@ public final class Put {
     /**
      * Makes the change under the lease with this id, which must belong to this client's session. The client does not check
      * whether it is held; the servers answer STALE_TOKEN if it has ended. All uses of a cached lease have equal ids, so the
-     * client checks those: see docs/caching.md#cached-leases.
+     * client checks those: see docs/applications/caching.md#cached-leases.
      */
     public Put lease(LeaseId id) {
         return new Put(null, id, owner, condition, ttl, ephemeral);

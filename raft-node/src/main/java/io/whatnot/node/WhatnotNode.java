@@ -328,7 +328,7 @@ public final class WhatnotNode implements AutoCloseable {
         boolean isSafe = config.secret() != null || (config.tls() != null && config.access() != null);
         if (!isSafe && !(Endpoints.isLoopback(config.listenClient()) && Endpoints.isLoopback(config.listenRaft()))) {
             LOG.warn(
-                    "this node has {}: everybody who can connect to {} or {} can {}. See docs/security.md",
+                    "this node has {}: everybody who can connect to {} or {} can {}. See docs/servers/security.md",
                     config.tls() == null ? "no TLS and no access control" : "no access control",
                     config.listenClient(),
                     config.listenRaft(),
@@ -339,7 +339,7 @@ public final class WhatnotNode implements AutoCloseable {
                 && !Endpoints.isLoopback(config.etcd().listen())) {
             LOG.warn(
                     "this node has no access control: everybody who can connect to {} can read and change all keys."
-                            + " See docs/security.md",
+                            + " See docs/servers/security.md",
                     config.etcd().listen());
         }
     }

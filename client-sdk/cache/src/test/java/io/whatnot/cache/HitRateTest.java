@@ -7,7 +7,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Counts what writes cost the readers of a large cache. docs/cache-rules.md has the figures that it prints. */
+/** Counts what writes cost the readers of a large cache. docs/reference/cache-rules.md has the figures that it prints. */
 @Tag("slow")
 final class HitRateTest extends Processes {
     private static final int KEYS = 1_000_000;

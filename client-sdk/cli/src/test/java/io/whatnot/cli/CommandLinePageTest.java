@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** docs/cli.md agrees with the commands and options of the command line. */
+/** docs/servers/cli.md agrees with the commands and options of the command line. */
 final class CommandLinePageTest {
-    private static final Path PAGE = Path.of("..", "..", "docs", "cli.md");
+    private static final Path PAGE = Path.of("..", "..", "docs", "servers", "cli.md");
     private static final Pattern OPTION = Pattern.compile("(?<=[ `\\[])--?[a-z][a-z-]*");
 
     private final CommandSpec whatnot = Whatnot.withAllCommands().getCommandSpec();

@@ -10,7 +10,7 @@ import java.util.Set;
  * level.
  *
  * <p>A change to the effect of applying an entry, or a new command, field or value in the log, needs a level that no
- * release has. See docs/contributing.md for the steps.
+ * release has. See docs/contributors/contributing.md for the steps.
  */
 @Internal
 public final class FeatureLevel {

@@ -48,7 +48,7 @@ public interface Tracing {
         /**
          * Ends the span. Only the first call has an effect.
          *
-         * @param error the error code (see docs/errors.md); empty on success
+         * @param error the error code (see docs/reference/errors.md); empty on success
          */
         default void end(String error) {}
     }

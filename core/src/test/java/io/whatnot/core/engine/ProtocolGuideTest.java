@@ -15,9 +15,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What docs/protocol.md shows is what nodes do, and what CI runs. With -Dprotocol.rewrite the page is written anew. */
+/** What docs/reference/protocol.md shows is what nodes do, and what CI runs. With -Dprotocol.rewrite the page is written anew. */
 final class ProtocolGuideTest {
-    private static final Path GUIDE = Path.of("..", "docs", "protocol.md");
+    private static final Path GUIDE = Path.of("..", "docs", "reference", "protocol.md");
     private static final String SAMPLES = "../client-sdk/samples/javascript/";
 
     private final StringBuilder transcript = new StringBuilder();

@@ -64,7 +64,7 @@ class ErrorCodeTest {
 
     @Test
     void thePageOfErrorsIsMadeFromThem() throws IOException {
-        Path page = Path.of("..", "docs", "errors.md");
+        Path page = Path.of("..", "docs", "reference", "errors.md");
         String made = page();
         if (System.getProperty("errors.rewrite") != null) {
             Files.writeString(page, made);

@@ -10,9 +10,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The tables of docs/limits.md agree with the settings of the cluster. */
+/** The tables of docs/reference/limits.md agree with the settings of the cluster. */
 final class LimitsPageTest {
-    private static final Path PAGE = Path.of("..", "docs", "limits.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "limits.md");
     private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
 
     private record Row(String name, long byDefault, long min, long max) {}

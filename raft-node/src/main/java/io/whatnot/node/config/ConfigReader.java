@@ -445,7 +445,7 @@ public final class ConfigReader {
                 }
                 problems.add(raw.origin() + ": other machines can connect to " + endpoint
                         + ", but the node does not have both TLS and access control. Set tls.certificate and"
-                        + " access.administrators (docs/security.md), or use 127.0.0.1 or [::1], or set insecure to true if"
+                        + " access.administrators (docs/servers/security.md), or use 127.0.0.1 or [::1], or set insecure to true if"
                         + " your network is closed to strangers");
             }
         }

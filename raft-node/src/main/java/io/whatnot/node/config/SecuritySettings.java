@@ -96,7 +96,7 @@ final class SecuritySettings {
             problems.add(values.origin(Setting.ADMINISTRATORS)
                     + ": access.administrators is set, but tls.certificate is not: without TLS, others could"
                     + " read passwords and"
-                    + " tokens on the network; see docs/security.md");
+                    + " tokens on the network; see docs/servers/security.md");
         }
         return new NodeConfig.Access(
                 administrators, values.path(Setting.PASSWORD_FILE), jwt, values.path(Setting.AUDIT_LOG));

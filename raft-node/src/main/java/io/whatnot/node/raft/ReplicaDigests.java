@@ -212,7 +212,7 @@ public final class ReplicaDigests implements RpcProcessor<DigestNotice> {
             if (agree > nodes / 2) {
                 fatal.stop("after entry " + index + ", the state of this node differs from the equal states of " + agree
                         + " other nodes. The cause is a bug, bad memory, or an upgrade that did not follow"
-                        + " docs/compatibility.md; whatnot status shows the versions. Keep this node's log, report the"
+                        + " docs/servers/compatibility.md; whatnot status shows the versions. Keep this node's log, report the"
                         + " problem, and start the node again: it gets the state from the leader");
                 return;
             }

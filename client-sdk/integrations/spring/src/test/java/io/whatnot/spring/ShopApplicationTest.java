@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** The application of docs/spring.md does what the page says. */
+/** The application of docs/applications/spring.md does what the page says. */
 final class ShopApplicationTest {
     @Test
     void eachOrderHasANumberOfItsOwn() throws Exception {

@@ -60,7 +60,7 @@ final class WithoutBootTest {
     void theManualShowsThisConfiguration() throws IOException {
         String source = Files.readString(Path.of("../../integrations/spring/src/test/java/io/whatnot/samples/plain/RatesConfiguration.java"));
 
-        assertThat(Path.of("../../../docs/spring.md"))
+        assertThat(Path.of("../../../docs/applications/spring.md"))
                 .content()
                 .contains(source.substring(source.indexOf("@Configuration")));
     }

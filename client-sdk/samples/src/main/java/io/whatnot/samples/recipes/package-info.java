@@ -1,4 +1,4 @@
-/** The recipes of docs/java.md, which shows or links each of these classes. */
+/** The recipes of docs/applications/java.md, which shows or links each of these classes. */
 @NullMarked
 @Internal
 package io.whatnot.samples.recipes;

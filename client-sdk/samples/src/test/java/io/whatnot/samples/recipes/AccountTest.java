@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The recipe of docs/java.md for locks that protect a database. */
+/** The recipe of docs/applications/java.md for locks that protect a database. */
 @Timeout(60)
 final class AccountTest {
     private final NamespaceManager whatnot = NamespaceManager.local();

@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What docs/java.md shows are the recipes that are tested. With -Dguide.rewrite the page's code is written anew. */
+/** What docs/applications/java.md shows are the recipes that are tested. With -Dguide.rewrite the page's code is written anew. */
 final class JavaGuideTest {
-    private static final Path GUIDE = Path.of("..", "..", "docs", "java.md");
+    private static final Path GUIDE = Path.of("..", "..", "docs", "applications", "java.md");
     /** The recipes of this module, and those of the modules that they are about. */
     private static final List<Path> RECIPES = List.of(
             Path.of("src/main/java/io/whatnot/samples/recipes"),

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The recipe of docs/java.md for objects as values. */
+/** The recipe of docs/applications/java.md for objects as values. */
 @Timeout(60)
 final class OrdersTest {
     private final NamespaceManager whatnot = NamespaceManager.local();

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The recipes of docs/java.md do what the page says. Threads stand for processes: each is an owner of its own. */
+/** The recipes of docs/applications/java.md do what the page says. Threads stand for processes: each is an owner of its own. */
 @Timeout(60)
 final class RecipesTest {
     private final NamespaceManager whatnot = NamespaceManager.local();

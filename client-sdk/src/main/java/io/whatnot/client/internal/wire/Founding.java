@@ -52,7 +52,7 @@ public record Founding(Wire wire, String endpoint, long timeoutMillis) {
                 refused(
                         ErrorCode.UNSUPPORTED,
                         " is not the client port of an elastic instance. Other nodes found their cluster by themselves;"
-                                + " if they have lost their majority, see docs/operations.md");
+                                + " if they have lost their majority, see docs/servers/operations.md");
             default ->
                 new WhatnotException(
                         ErrorCode.UNAVAILABLE,

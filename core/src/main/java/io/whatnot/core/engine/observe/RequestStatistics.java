@@ -28,7 +28,7 @@ public final class RequestStatistics {
      * The number of requests with a given command and outcome.
      *
      * @param command the command's family and name, such as {@code lease_acquire}
-     * @param outcome {@link #DONE}, {@link #QUEUED}, or a code of docs/errors.md in lower case
+     * @param outcome {@link #DONE}, {@link #QUEUED}, or a code of docs/reference/errors.md in lower case
      */
     public record Outcome(String command, String outcome, long count) {}
 

@@ -20,7 +20,7 @@
  *       it to the command line, and new JSON output to {@code JsonKeysTest}.
  *   <li>Add it to {@code Generated}, {@code Workload} and {@code ReferenceModel}, so that the random tests cover it,
  *       and write examples of its rules.
- *   <li>Describe it in docs/semantics.md, and add its promises to promises.md.
+ *   <li>Describe it in docs/reference/semantics.md, and add its promises to promises.md.
  * </ol>
  *
  * <h2>Decisions</h2>

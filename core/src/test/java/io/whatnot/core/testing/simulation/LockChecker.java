@@ -269,7 +269,7 @@ public final class LockChecker implements Commit.Checker {
         return false;
     }
 
-    /** The conflict table of docs/semantics.md, written out once more. */
+    /** The conflict table of docs/reference/semantics.md, written out once more. */
     private static boolean conflict(Target one, Target other) {
         if (one.isClaim() || other.isClaim() || (one.mode() == Mode.SHARED && other.mode() == Mode.SHARED)) {
             return false;

@@ -8,7 +8,7 @@ import java.util.List;
 
 /** The methods of etcd's API that we don't serve. Each answers UNIMPLEMENTED, and says what to use instead. */
 final class RefusedMethods {
-    private static final String ACCESS = "Set access control in the nodes' settings; see docs/security.md";
+    private static final String ACCESS = "Set access control in the nodes' settings; see docs/servers/security.md";
     private static final String DIGESTS =
             "The nodes compare digests of their state by themselves; see \"whatnot status\"";
 
@@ -28,7 +28,7 @@ final class RefusedMethods {
                 refused(
                         "Maintenance/Downgrade",
                         "/maintenance/downgrade",
-                        "See docs/compatibility.md for feature levels"),
+                        "See docs/servers/compatibility.md for feature levels"),
                 refused("Auth/AuthEnable", "/auth/enable", ACCESS),
                 refused("Auth/AuthDisable", "/auth/disable", ACCESS),
                 refused("Auth/UserAdd", "/auth/user/add", use("user password")),

@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The node's metrics in Prometheus format; docs/monitoring.md lists them. They need no extra state: each scrape builds
+ * The node's metrics in Prometheus format; docs/servers/monitoring.md lists them. They need no extra state: each scrape builds
  * them from the node's existing counters.
  */
 final class Metrics implements AutoCloseable {

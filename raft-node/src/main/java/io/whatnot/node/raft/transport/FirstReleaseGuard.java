@@ -29,7 +29,7 @@ public final class FirstReleaseGuard {
     static final String RULE = "Nodes of the first release (feature levels up to " + LEVEL_MAX
             + ") can't share a cluster with this version, because their states would differ. To upgrade, keep the log"
             + " on disk (raft.log: rocksdb), stop all nodes, and then start all of them with the new version; see"
-            + " \"Upgrading\" in docs/compatibility.md";
+            + " \"Upgrading\" in docs/servers/compatibility.md";
 
     private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
 

@@ -1,4 +1,4 @@
-// What the console asks nodes: docs/monitoring.md, "The API".
+// What the console asks nodes: docs/servers/monitoring.md, "The API".
 
 let token = sessionStorage.getItem('token');
 

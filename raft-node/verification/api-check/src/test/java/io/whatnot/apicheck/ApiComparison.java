@@ -50,7 +50,7 @@ final class ApiComparison {
         if (isBroken) {
             System.err.println(
                     "Keep each old member beside the new one, and give each new method of an interface a default."
-                            + " See docs/compatibility.md.");
+                            + " See docs/servers/compatibility.md.");
             System.exit(1);
         }
     }

@@ -158,7 +158,7 @@ final class ClusterScriptTest {
     @Tag("thorough")
     @Tag("thorough")
     void aSecureClusterAcceptsACertificateThatIsCreatedAsDocumented() throws Exception {
-        assertThat(Path.of("..", "..", "..", "docs", "security.md"))
+        assertThat(Path.of("..", "..", "..", "docs", "servers", "security.md"))
                 .content()
                 .contains("scripts/certs --folder target/cluster/certs worker");
         Path certs = folder.resolve("local").resolve("certs");

@@ -20,7 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * The page /metrics, with etcd's names for the figures that a node has; docs/etcd.md lists them. It writes Prometheus'
+ * The page /metrics, with etcd's names for the figures that a node has; docs/servers/etcd.md lists them. It writes Prometheus'
  * text itself, because only {@code listen.http} may need Prometheus' library.
  */
 final class EtcdMetrics {

@@ -102,7 +102,7 @@ public final class EtcdPort implements AutoCloseable {
                 settings.namespace());
         if (!config.logOnDisk()) {
             LOG.warn("raft.log is memory, so keys can be lost when most nodes stop, and etcd's clients do not expect"
-                    + " that. Set raft.log to rocksdb unless the keys can be thrown away; see docs/etcd.md");
+                    + " that. Set raft.log to rocksdb unless the keys can be thrown away; see docs/servers/etcd.md");
         }
         watchRevisions();
     }
@@ -132,7 +132,7 @@ public final class EtcdPort implements AutoCloseable {
         if (revision > EXACT_REVISION_MAX) {
             LOG.warn(
                     "the revision {} is above 2^53. Clients of etcd that keep revisions in doubles, such as etcd3 from"
-                            + " npm and APISIX, lose digits and can miss events. Give them a new cluster; see docs/etcd.md",
+                            + " npm and APISIX, lose digits and can miss events. Give them a new cluster; see docs/servers/etcd.md",
                     revision);
         } else if (!encoders.isShutdown()) {
             scheduler.schedule(CHECK_MILLIS, this::watchRevisions);

@@ -182,7 +182,7 @@ final class DocumentsTest {
 
     private static Set<String> definedInvariants() throws IOException {
         Set<String> defined = new TreeSet<>();
-        matches(DEFINED_INVARIANT, Files.readString(ROOT.resolve("docs/guarantees.md")))
+        matches(DEFINED_INVARIANT, Files.readString(ROOT.resolve("docs/reference/guarantees.md")))
                 .forEach(row -> defined.add(row.group(1)));
         return defined;
     }

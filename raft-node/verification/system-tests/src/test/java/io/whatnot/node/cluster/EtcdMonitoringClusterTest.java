@@ -57,7 +57,7 @@ final class EtcdMonitoringClusterTest {
             assertThat(healthy.get("etcd_mvcc_db_total_size_in_bytes"))
                     .isPositive()
                     .isLessThan(healthy.get("etcd_server_quota_backend_bytes"));
-            String manual = Files.readString(Path.of("../../../docs/etcd.md"));
+            String manual = Files.readString(Path.of("../../../docs/servers/etcd.md"));
             assertThat(healthy.keySet())
                     .allMatch(series -> manual.contains("`" + series.replaceAll("\\{.*", "") + "`"));
 

@@ -44,7 +44,7 @@ final class FirstReleaseUpgradeTest {
             assertThat(refused.output())
                     .contains("it can't join its cluster", "run the first release")
                     .contains("stop all nodes, and then start all of them with the new version")
-                    .contains("docs/compatibility.md");
+                    .contains("docs/servers/compatibility.md");
 
             cluster.start(0, first);
             cluster.awaitLeader();

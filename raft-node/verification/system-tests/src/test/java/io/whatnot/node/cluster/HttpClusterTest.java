@@ -300,7 +300,7 @@ final class HttpClusterTest {
     /** Who writes an alert looks there. */
     @Test
     void theGuideDescribesEveryMetricOfOurs() throws Exception {
-        String guide = Files.readString(Path.of("../../..", "docs", "monitoring.md"));
+        String guide = Files.readString(Path.of("../../..", "docs", "servers", "monitoring.md"));
         Matcher names = Pattern.compile("(?m)^# TYPE (whatnot_\\w+) ")
                 .matcher(get("/metrics").body());
 

@@ -334,7 +334,7 @@ final class NodeStartTest {
                 .findFirst()
                 .orElseThrow();
 
-        assertThat(Files.readString(root.resolve("docs").resolve("operations.md")))
+        assertThat(Files.readString(root.resolve("docs/servers/operations.md")))
                 .contains("\n" + command + "\n");
     }
 

@@ -48,7 +48,7 @@ final class ReadmeTest {
     @Test
     void theInstanceOfTheEmbeddedPageStartsAndServes() throws Exception {
         String self = FreePorts.pairs(1).get(0);
-        String snippet = allSnippets("docs/embedded.md")
+        String snippet = allSnippets("docs/servers/embedded.md")
                 .replace("8080", "0")
                 .replace("10.0.0.7:7400", self)
                 .replace("10.0.0.5:7400", self)

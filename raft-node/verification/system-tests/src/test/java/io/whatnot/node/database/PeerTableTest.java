@@ -90,7 +90,7 @@ final class PeerTableTest extends Directories {
         HikariDataSource pool = database.pool();
         pool.setUsername(user);
         JdbcDirectory directory = open(pool);
-        String manual = Files.readString(Path.of("../../../docs/elastic.md"));
+        String manual = Files.readString(Path.of("../../../docs/applications/elastic.md"));
         String statement =
                 manual.replaceFirst("(?s).*?```sql\n(.*?);\n```.*", "$1").replace("whatnot_peers", database.table);
 

@@ -18,7 +18,7 @@ import io.whatnot.node.port.etcd.v3.TxnRequest;
 import java.util.Comparator;
 
 /**
- * All that may differ between etcd and Whatnot. The rules that differ are in the table of docs/etcd.md. The other
+ * All that may differ between etcd and Whatnot. The rules that differ are in the table of docs/servers/etcd.md. The other
  * differences are those between any two etcd clusters: ids, terms, sizes, times, and orders that etcd leaves open.
  */
 final class AllowedDifferences {

@@ -7,7 +7,7 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /**
- * Decides from samples whether the fence allows a loss of data, by docs/elastic-rules.md#the-fence. It does if the record has
+ * Decides from samples whether the fence allows a loss of data, by docs/reference/elastic-rules.md#the-fence. It does if the record has
  * stood still for the whole fence, the faults explain that, and an instance then reaches the record but less than half of
  * the voters.
  */
