@@ -96,6 +96,8 @@
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId><version>4.1.118.Final</version></artifactItem>
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport</artifactId><version>4.1.118.Final</version></artifactItem>
                 <artifactItem><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><version>4.1.118.Final</version></artifactItem>
+                <artifactItem><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-api</artifactId><version>1.49.0</version></artifactItem>
+                <artifactItem><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-context</artifactId><version>1.49.0</version></artifactItem>
                 <artifactItem><groupId>org.jboss.logmanager</groupId><artifactId>jboss-logmanager</artifactId><version>2.1.19.Final</version><outputDirectory>${project.build.directory}/jboss</outputDirectory></artifactItem>
                 <artifactItem><groupId>org.wildfly.common</groupId><artifactId>wildfly-common</artifactId><version>1.5.4.Final</version><outputDirectory>${project.build.directory}/jboss</outputDirectory></artifactItem>
                 <artifactItem><groupId>org.jboss.slf4j</groupId><artifactId>slf4j-jboss-logmanager</artifactId><version>2.0.1.Final</version><outputDirectory>${project.build.directory}/jboss</outputDirectory></artifactItem>

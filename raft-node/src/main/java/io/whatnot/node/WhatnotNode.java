@@ -45,6 +45,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -131,7 +132,14 @@ public final class WhatnotNode implements AutoCloseable {
                     watches,
                     peers);
             if (OptionalLibraries.allowTracing(WhatnotNode.class.getClassLoader())) {
-                ServiceLoader.load(Tracing.class).findFirst().ifPresent(engine::trace);
+                try {
+                    ServiceLoader.load(Tracing.class).findFirst().ifPresent(engine::trace);
+                } catch (ServiceConfigurationError e) {
+                    LoggerFactory.getLogger(WhatnotNode.class)
+                            .info(
+                                    "this node adds no spans to traces; that needs a newer OpenTelemetry API: {}",
+                                    String.valueOf(e.getCause()));
+                }
             }
             if (queueSteps != null) {
                 engine.logQueues(new QueueLog(queueSteps, LoggerFactory.getLogger("whatnot.queue")::info));

@@ -15,7 +15,7 @@ import java.io.IOException;
  * <p>Besides, fields may be declared as {@code String}, {@code Object}, primitive types and their classes, {@code BigDecimal}, {@code Date}, {@code
  * Instant}, {@code Duration}, {@code LocalDate}, {@code LocalTime}, {@code LocalDateTime}, {@code Collection}, {@code List}, {@code Set}, {@code Map}, and
  * arrays of these. Lists are read as {@code ArrayList}, sets as {@code HashSet}, maps as {@code HashMap}. An object that is there twice is read
- * as two.
+ * as two. Records, and objects that refer to themselves, are not supported.
  *
  * <p>Hessian 2 is not used, because the library's reader for it allocates as many fields as the input claims to have.
  */

@@ -29,7 +29,12 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Shows the cluster as this instance sees it. It has no values, and neither the ids nor the tokens of leases. */
+/**
+ * Shows the cluster as this instance sees it. It has no values, and neither the ids nor the tokens of leases.
+ *
+ * <p>It lists up to 20 namespaces, each with up to 1,000 holders and as many waiters; {@code moreNamespaces} and {@code more} say whether
+ * there are others. If the cluster does not answer, it shows a {@code problem} instead of the locks, within about 6 s.
+ */
 @Endpoint(id = "whatnot")
 final class WhatnotEndpoint {
     /** For the members, and again for the locks. People look here when the cluster does not answer. */

@@ -7,9 +7,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cache.Cache;
 import org.springframework.cache.annotation.Cacheable;
@@ -21,6 +20,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ClassUtils;
 
 /** An instance of an application whose cache "roles" follows the table role, and that has no evictions. */
 final class TableInstance implements AutoCloseable {
@@ -33,6 +33,14 @@ final class TableInstance implements AutoCloseable {
             "insert into org values (1, 'acme')",
             "insert into team values (1, 1)",
             "insert into role values (1, 'old', 1)");
+
+    /** These tests also run with Spring Boot 4, which has it in another package. */
+    static final Class<?> POOL = Stream.of("autoconfigure.jdbc", "jdbc.autoconfigure")
+            .map(part -> "org.springframework.boot." + part + ".DataSourceAutoConfiguration")
+            .filter(name -> ClassUtils.isPresent(name, null))
+            .map(name -> ClassUtils.resolveClassName(name, null))
+            .findFirst()
+            .orElseThrow();
 
     final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
     final NamespaceManager client;
@@ -61,7 +69,7 @@ final class TableInstance implements AutoCloseable {
                 .applyTo(context);
         context.registerBean(NamespaceManager.class, () -> client);
         more.accept(context);
-        context.register(Application.class);
+        context.register(Application.class, POOL, WhatnotAutoConfiguration.class, WhatnotCacheAutoConfiguration.class);
         context.refresh();
         database = context.getBean(DataSource.class);
         jdbc = new JdbcTemplate(database);
@@ -111,11 +119,6 @@ final class TableInstance implements AutoCloseable {
 
     @Configuration(proxyBeanMethods = false)
     @EnableCaching
-    @ImportAutoConfiguration({
-        DataSourceAutoConfiguration.class,
-        WhatnotAutoConfiguration.class,
-        WhatnotCacheAutoConfiguration.class
-    })
     static class Application {
         @Bean
         Roles roles() {

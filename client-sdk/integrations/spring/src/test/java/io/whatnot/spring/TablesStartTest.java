@@ -3,12 +3,14 @@ package io.whatnot.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.baomidou.dynamic.datasource.tx.ConnectionProxy;
 import com.zaxxer.hikari.HikariDataSource;
 import io.whatnot.spring.tables.WrappedDataSource;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -22,7 +24,6 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -31,6 +32,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
@@ -43,9 +45,7 @@ final class TablesStartTest extends TableInstances {
 
     private final ApplicationContextRunner application = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
-                    DataSourceAutoConfiguration.class,
-                    WhatnotAutoConfiguration.class,
-                    WhatnotCacheAutoConfiguration.class))
+                    TableInstance.POOL, WhatnotAutoConfiguration.class, WhatnotCacheAutoConfiguration.class))
             .withPropertyValues(
                     "spring.datasource.url=" + url,
                     "whatnot.endpoints=local",
@@ -122,6 +122,48 @@ final class TablesStartTest extends TableInstances {
             proxy.addInterface(PooledConnection.class);
             return (PooledConnection) proxy.getProxy();
         }
+    }
+
+    /** While it has a shared connection, it hands out only that. */
+    static class Sharing extends DriverManagerDataSource {
+        final ThreadLocal<Connection> shared = new ThreadLocal<>();
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            return shared.get() != null ? shared.get() : super.getConnection();
+        }
+    }
+
+    private TableInstance startSharing(Connection connection) throws SQLException {
+        Sharing source = new Sharing();
+        source.setUrl(url);
+        TableInstance instance = start(context -> context.registerBean(DataSource.class, () -> source));
+        connection.setAutoCommit(false);
+        source.shared.set(connection);
+        instance.jdbc.update("update role set name = 'new'");
+        source.shared.remove();
+        TwoInstances.inThread(instance::role).join();
+        return instance;
+    }
+
+    @Test
+    void soIsATransactionOfDynamicDataSource(CapturedOutput log) throws SQLException {
+        ConnectionProxy shared = new ConnectionProxy(DriverManager.getConnection(url), "master");
+        TableInstance instance = startSharing(shared);
+
+        shared.notify(true);
+
+        assertThat(instance.role()).isEqualTo("new/1");
+        assertThat(log).doesNotContain("stays open");
+    }
+
+    @Test
+    void theLogNamesAnyOtherConnectionThatIgnoresItsClose(CapturedOutput log) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url)) {
+            startSharing(new SingleConnectionDataSource(connection, true).getConnection());
+        }
+
+        assertThat(log).contains("stays open without auto-commit");
     }
 
     static class Own extends DriverManagerDataSource {}

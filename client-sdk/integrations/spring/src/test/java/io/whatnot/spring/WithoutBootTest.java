@@ -58,7 +58,8 @@ final class WithoutBootTest {
 
     @Test
     void theManualShowsThisConfiguration() throws IOException {
-        String source = Files.readString(Path.of("../../integrations/spring/src/test/java/io/whatnot/samples/plain/RatesConfiguration.java"));
+        String source = Files.readString(
+                Path.of("../../integrations/spring/src/test/java/io/whatnot/samples/plain/RatesConfiguration.java"));
 
         assertThat(Path.of("../../../docs/applications/spring.md"))
                 .content()

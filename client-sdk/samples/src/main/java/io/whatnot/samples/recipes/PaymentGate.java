@@ -6,7 +6,12 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
 
-/** Lets all processes together make at most three calls to the payment service at a time. */
+/**
+ * Lets all processes together make at most three calls to the payment service at a time.
+ *
+ * <p>If this process loses its connection, others can get its permits after 10 s. To be interrupted before that, use {@code
+ * pool("/payments").claim(1).call(...)}. Not every HTTP client reacts to an interrupt, so give the call a time-out below 10 s.
+ */
 public final class PaymentGate {
     private final ClusterSemaphore calls;
 

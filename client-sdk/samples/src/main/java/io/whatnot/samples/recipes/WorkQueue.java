@@ -8,7 +8,13 @@ import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.Value;
 import java.util.Optional;
 
-/** A queue of jobs below {@code /queue}. A worker claims a job by a lease on its element. */
+/**
+ * A queue of jobs below {@code /queue}. A worker claims a job by a lease on its element. Call {@link #doNext} in a loop, from any number
+ * of threads and processes, and sleep for a moment when it returns false. If a worker crashes, another one does its job again.
+ *
+ * <p>One transaction deletes the job and writes its result, so a crash can't lose the result. It names the lease, so a worker that has
+ * lost its lease can't finish the job. Results stay in the cluster's memory, so delete them after you have read them.
+ */
 public record WorkQueue(Namespace namespace) {
     /** What a worker does with a job. */
     public interface Worker {

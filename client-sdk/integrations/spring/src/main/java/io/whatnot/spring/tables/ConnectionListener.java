@@ -39,6 +39,7 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
     /** Whether its transaction has written before the tables were known. */
     private boolean hasEarlyWrites;
 
+    private boolean hasWrittenInTransaction;
     private boolean sendsAfterStatement;
     private boolean isHandedOver;
     private boolean commitsBySwitch;
@@ -98,6 +99,7 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
             }
             all.activity().joins(this);
         }
+        hasWrittenInTransaction |= !isAutoCommit && !written.isEmpty();
         sendsAfterStatement = mayCommit || (isAutoCommit && isWrite);
         writes.addChecked(written, sendsAfterStatement);
     }
@@ -200,7 +202,11 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
                     send("the transaction has ended", hasFailed || mayIgnoreAutoCommit, false);
                 }
             }
-            case "close", "abort" -> send("the connection is closed", false, false);
+            case "close" -> {
+                send("the connection is closed", false, false);
+                checkClosed();
+            }
+            case "abort" -> send("the connection is closed", false, false);
             default -> {}
         }
     }
@@ -227,6 +233,18 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
             }
             Adapter.LOG.debug("an eviction has failed after {}", after, e);
         }
+    }
+
+    /** A data source that shares its connections may ignore their commit and close. */
+    private void checkClosed() {
+        try {
+            if (hasWrittenInTransaction && !connection.isClosed() && !connection.getAutoCommit()) {
+                all.warnOfHiddenCommits(connection);
+            }
+        } catch (SQLException e) {
+            Adapter.LOG.debug("can't tell whether a connection is closed", e);
+        }
+        hasWrittenInTransaction = false;
     }
 
     /** The start may have evicted before this transaction ends. */

@@ -3,6 +3,7 @@ package io.whatnot.spring.tables;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.sql.Connection;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -15,6 +16,8 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
@@ -27,6 +30,9 @@ import org.springframework.util.ClassUtils;
 public final class DataSourceWrapper implements BeanPostProcessor, PriorityOrdered {
     private static final boolean HAS_SPRING_JDBC = ClassUtils.isPresent(
             "org.springframework.jdbc.datasource.DelegatingDataSource", DataSourceWrapper.class.getClassLoader());
+
+    /** Under {@code @DSTransactional}, it ignores commit and close, and later calls them on the connection inside it. */
+    private static final String SHARED_CONNECTION = "com.baomidou.dynamic.datasource.tx.ConnectionProxy";
 
     /** The library's own would keep a set of the open connections. It also marks the connections that have a listener. */
     private static final ConnectionIdManager NO_IDS = new ConnectionIdManager() {
@@ -105,6 +111,12 @@ public final class DataSourceWrapper implements BeanPostProcessor, PriorityOrder
         if (connection instanceof ProxyJdbcObject inner
                 && inner.getProxyConfig().getConnectionIdManager().equals(NO_IDS)) {
             return connection; // a router has got it from another bean
+        }
+        if (connection.getClass().getName().equals(SHARED_CONNECTION)) {
+            BeanWrapper shared = new BeanWrapperImpl(connection);
+            shared.setPropertyValue(
+                    "connection", listenTo((Connection) Objects.requireNonNull(shared.getPropertyValue("connection"))));
+            return connection;
         }
         ConnectionListener listener = all.listenerOf(connection);
         ProxyConfig config = ProxyConfig.Builder.create()

@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TableCaches {
     private final ThreadLocal<@Nullable ThreadActivity> threads = new ThreadLocal<>();
+
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     /** Guarded by this. */
     private final SqlScan earlyWrites = SqlScan.of("", word -> true);
@@ -66,6 +69,14 @@ public final class TableCaches {
             unseen = null;
         }
         return new ConnectionListener(this, connection);
+    }
+
+    void warnOfHiddenCommits(Connection connection) {
+        if (!hasWarned.getAndSet(true)) {
+            Adapter.LOG.warn(
+                    "A {} has changed a table that a cache lists, and stays open without auto-commit after its close(). If something commits it later, the cache can't see that, and can keep old values until they expire. Use Spring's transactions, or make the pool behind that connection a bean, or evict by hand.",
+                    connection.getClass().getName());
+        }
     }
 
     /** Null before the start. */

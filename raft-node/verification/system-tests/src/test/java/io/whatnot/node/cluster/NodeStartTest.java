@@ -334,8 +334,7 @@ final class NodeStartTest {
                 .findFirst()
                 .orElseThrow();
 
-        assertThat(Files.readString(root.resolve("docs/servers/operations.md")))
-                .contains("\n" + command + "\n");
+        assertThat(Files.readString(root.resolve("docs/servers/operations.md"))).contains("\n" + command + "\n");
     }
 
     // ---- words of the stories above

@@ -33,7 +33,8 @@ final class TestSources {
 
     void add(Path file, String source) {
         int classAt = CLASS.matcher(source).results().findFirst().orElseThrow().start();
-        boolean classRuns = !file.toString().contains("raft-node/verification/compare/") && runs(source.substring(0, classAt));
+        boolean classRuns =
+                !file.toString().contains("raft-node/verification/compare/") && runs(source.substring(0, classAt));
         List<Method> ofClass =
                 methods.computeIfAbsent(file.getFileName().toString().replace(".java", ""), type -> new ArrayList<>());
         for (MatchResult method :

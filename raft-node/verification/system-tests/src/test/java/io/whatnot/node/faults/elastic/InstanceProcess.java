@@ -80,7 +80,8 @@ final class InstanceProcess {
         pool.setPassword("test");
         pool.setMaximumPoolSize(6);
         if (arguments[5].startsWith("jdbc:postgresql")) {
-            // As docs/applications/elastic.md asks. Without it, one attempt that a failover has swallowed blocks the pool for ever.
+            // As docs/applications/elastic.md asks. Without it, one attempt that a failover has swallowed blocks the
+            // pool for ever.
             pool.addDataSourceProperty("loginTimeout", "5");
         }
         return Peers.jdbc(pool).table(TABLE).fenceAfter(FENCE);
