@@ -13,6 +13,10 @@
  *
  * <p>With {@code jdbc}, a fence that has run out counts as the crash of a majority; {@code FenceExpiry} has the rule. If a
  * round only ends and starts instances, and a voter survives, the data from before the round must be there.
+ * Each instance reaches its database through HikariCP and a proxy that refuses, stalls, delays, resets and fails over silently.
+ *
+ * <p>The faults of the group {@code table} empty and copy the table. Those of {@code host} leave instances a tenth of the time,
+ * or fill their heaps.
  */
 @NullMarked
 package io.whatnot.node.faults.elastic;
