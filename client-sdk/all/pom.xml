@@ -150,7 +150,6 @@
                     <exclude>META-INF/proguard/**</exclude>
                     <exclude>META-INF/versions/**</exclude>
                     <exclude>META-INF/services/reactor.*</exclude>
-                    <exclude>io/whatnot/build/**</exclude>
                     <exclude>io/whatnot/node/http/**</exclude>
                   </excludes>
                 </filter>
@@ -184,25 +183,6 @@
                   </manifestEntries>
                 </transformer>
               </transformers>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
-        <executions>
-          <execution>
-            <phase>package</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration>
-              <executable>${java.home}/bin/java</executable>
-              <arguments>
-                <argument>-classpath</argument><classpath/>
-                <argument>io.whatnot.build.LocalVariableStripper</argument>
-                <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
-              </arguments>
             </configuration>
           </execution>
         </executions>

@@ -119,18 +119,19 @@ ensure_system_tests_built() {
     alone build system-tests-built -pl raft-node/verification/system-tests -am test-compile
 }
 
-# prepare_measurement NAME: builds the load generators, and creates the folder $work in target. The cluster in it, the generator and the folder end with the script.
-prepare_measurement() {
+# The same for the programs of scripts/compare, and for the nodes.
+ensure_comparisons_built() {
   ensure_built
-  is_built generators-built core raft-node client-sdk ||
-    alone build generators-built -pl client-sdk/cli -am test-compile
-  work=$(mktemp -d "$root/target/$1-XXXXXX")
-  cluster_dir=$work/whatnot
-  export WHATNOT_CLUSTER_DIR=$cluster_dir
-  generator=
-  trap end_measurement EXIT
+  [ -n "${WHATNOT_CLASS_PATH:-}" ] || is_built compare-built core raft-node client-sdk ||
+    alone build compare-built -Pcompare -pl raft-node/verification/compare -am test-compile
 }
 
+comparisons_class_path() {
+  local target=$root/raft-node/verification/compare/target
+  echo "${WHATNOT_CLASS_PATH:-$target/classes:$(<"$target/test-class-path")}"
+}
+
+# Ends the load generator $generator and the cluster, and deletes the folder $work.
 end_measurement() {
   if [ -n "$generator" ] && kill "$generator" 2>/dev/null; then
     wait "$generator" || true
@@ -146,16 +147,6 @@ await() {
     [ $SECONDS -lt $deadline ] || die "This is still false after 180 s: $* $(head -c 500 "$work/last")"
     sleep 0.2
   done
-}
-
-# run_generator CLASS ARGUMENT...: runs a load generator until it ends.
-run_generator() {
-  local cli=$root/client-sdk/cli/target
-  # shellcheck disable=SC2046 # flags are words
-  "$java" $(jvm_flags) -Xmx2g -Dorg.slf4j.simpleLogger.defaultLogLevel=error -cp "$cli/test-classes:$cli/classes:$(cat "$cli/test-class-path")" \
-    "io.whatnot.cli.bench.$1" "${@:2}" &
-  generator=$!
-  wait $generator
 }
 
 # The libraries that our programs use, without duplicates.

@@ -24,7 +24,8 @@
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-client-sdk</artifactId></dependency>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-cache</artifactId></dependency>
     <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-samples</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-embedded</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-embedded</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.whatnot</groupId><artifactId>whatnot-cli</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId></dependency>

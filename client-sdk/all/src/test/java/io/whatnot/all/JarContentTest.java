@@ -66,10 +66,9 @@ final class JarContentTest {
     }
 
     @Test
-    void librariesKeepTheirLineNumbersButNotTheirVariables() {
+    void librariesCanBeDebugged() {
         assertThat(FILES.get("shaded/whatnot/com/alipay/sofa/jraft/core/NodeImpl.class"))
-                .contains("SourceFile", "LineNumberTable")
-                .doesNotContain("LocalVariableTable");
+                .contains("SourceFile", "LineNumberTable", "LocalVariableTable");
     }
 
     @Test

@@ -12,7 +12,7 @@ import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 
 /** Workers that each begin their next operation when the last one has ended. They start with the constructor. */
-final class ClosedLoop {
+public final class ClosedLoop {
     private static final long PAUSE_AFTER_FAILURE_MILLIS = 10;
     private static final long STOP_SECONDS_MAX = 30;
 
@@ -24,7 +24,7 @@ final class ClosedLoop {
     private final CountDownLatch working;
     private volatile boolean stopped;
 
-    ClosedLoop(Workload workload, int workers) {
+    public ClosedLoop(Workload workload, int workers) {
         this.workload = workload;
         this.done = new AtomicLongArray(workers);
         this.working = new CountDownLatch(workers);
@@ -34,12 +34,12 @@ final class ClosedLoop {
     }
 
     /** The latencies, in nanoseconds, of the operations that ended since the last call. */
-    Histogram takeLatency() {
+    public Histogram takeLatency() {
         return latency.getIntervalHistogram();
     }
 
     /** How many operations each worker has done so far. */
-    long[] done() {
+    public long[] done() {
         long[] counts = new long[done.length()];
         for (int worker = 0; worker < counts.length; worker++) {
             counts[worker] = done.get(worker);
@@ -48,18 +48,18 @@ final class ClosedLoop {
     }
 
     /** How many operations have failed so far. */
-    long failures() {
+    public long failures() {
         return failures.sum();
     }
 
     /** Why the first operation of all failed; null if none did. */
     @Nullable
-    String firstFailure() {
+    public String firstFailure() {
         return firstFailure.get();
     }
 
     /** Lets the operations under way end, and begins none. */
-    void stop() throws InterruptedException {
+    public void stop() throws InterruptedException {
         stopped = true;
         if (!working.await(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
             throw new IllegalStateException(working.getCount() + " operations of the benchmark " + workload.name()

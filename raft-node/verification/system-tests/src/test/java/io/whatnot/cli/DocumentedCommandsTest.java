@@ -45,7 +45,6 @@ final class DocumentedCommandsTest {
     private static final Map<String, String> NOT_RUN = Map.ofEntries(
             Map.entry("./mvnw", "it runs this test"),
             Map.entry("docker", "needs a container engine; the build checks the image where there is one"),
-            Map.entry("scripts/catch-up", "runs for minutes"),
             Map.entry("scripts/certs", "is whatnot certs, which AccessCommandsTest runs"),
             Map.entry("scripts/checks/alerts", "needs promtool"),
             Map.entry("scripts/checks/api", "builds the jars of a release; CI runs it"),
@@ -61,7 +60,6 @@ final class DocumentedCommandsTest {
             Map.entry("scripts/checks/tutorial", "builds a project of its own; CI runs it"),
             Map.entry("scripts/cluster", "ClusterScriptTest runs each of its commands"),
             Map.entry("scripts/compare", "runs for minutes"),
-            Map.entry("scripts/compare-etcd", "runs for minutes"),
             Map.entry("scripts/checks/compatibility", "builds the releases, and runs for minutes; CI runs it"),
             Map.entry("scripts/demo", "builds the project, and starts a cluster of its own"),
             Map.entry("scripts/faults", "runs for minutes"),

@@ -1,5 +1,6 @@
-package io.whatnot.cli.bench;
+package io.whatnot.compare.catchup;
 
+import io.whatnot.cli.bench.ClosedLoop;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.NodeStatus;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
- * {@code scripts/catch-up}: measures the latency of locks while a follower catches up from a large snapshot, and prints a table in Markdown.
+ * {@code scripts/compare --catch-up}: measures the latency of locks while a follower catches up from a large snapshot, and prints a table in Markdown.
  * The follower was either paused, so that its JVM is warm, or it is a new process.
  */
 public final class CatchUpMain {

@@ -1,4 +1,4 @@
-package io.whatnot.node.etcd.speed;
+package io.whatnot.compare.etcd;
 
 import com.google.common.base.Splitter;
 import io.netty.channel.EventLoop;
@@ -14,7 +14,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /**
- * The program of {@code scripts/compare-etcd}, which prints rows of a table in Markdown. The speed of a shared machine changes
+ * The program of {@code scripts/compare --etcd-api}, which prints rows of a table in Markdown. The speed of a shared machine changes
  * from minute to minute. So both clusters run all the time, and get their load in short turns.
  */
 final class SpeedMain {

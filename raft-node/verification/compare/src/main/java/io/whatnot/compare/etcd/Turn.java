@@ -1,4 +1,4 @@
-package io.whatnot.node.etcd.speed;
+package io.whatnot.compare.etcd;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;

@@ -1,4 +1,4 @@
-package io.whatnot.node.etcd.speed;
+package io.whatnot.compare.etcd;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;

@@ -1,4 +1,4 @@
-package io.whatnot.node.etcd.speed;
+package io.whatnot.compare.etcd;
 
 /** What callers do on one cluster. Each caller begins its next operation when its last has ended. */
 interface Workload {

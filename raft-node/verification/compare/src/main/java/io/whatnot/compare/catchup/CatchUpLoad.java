@@ -1,5 +1,6 @@
-package io.whatnot.cli.bench;
+package io.whatnot.compare.catchup;
 
+import io.whatnot.cli.bench.Workload;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;

@@ -1,4 +1,4 @@
-package io.whatnot.node.etcd.speed;
+package io.whatnot.compare.etcd;
 
 import com.google.protobuf.Message;
 import io.netty.bootstrap.Bootstrap;
