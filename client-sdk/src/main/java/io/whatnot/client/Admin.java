@@ -106,6 +106,19 @@ public interface Admin {
      * Checks the whole file before it changes anything. If it fails, you can run it again. It leaves out what it can't write because of
      * locks, permissions or existing children, and reports this. Settings come last; until then, limits that are in the way are raised.
      *
+     * <p>From feature level 12 on, it first raises the tokens above those of the backup's cluster:
+     * <ul>
+     * <li>Servers begin 200 epochs above the backup's Raft term, because the old cluster may have run on after the backup. That is
+     * too little only if it then had more than 200 elections and lost its memory, or if its own tokens were raised. A backup of
+     * release 0.2 names no term, which counts as term 0.
+     * <li>For the backup of an elastic cluster, servers add the 200 to the backup's epoch or to the epoch of the clock, whichever
+     * is higher. Only 200 later takeovers, or a raise, can get beyond that.
+     * <li>An elastic cluster that restores an elastic cluster's backup raises the tokens above the backup's epoch. A cluster that
+     * began after the backup is above it already.
+     * <li>A backup without a cluster id might be of this very cluster. So it raises the tokens only if the cluster has no lasting
+     * values yet.
+     * </ul>
+     *
      * @param file a file of {@link #backup}
      * @throws IllegalArgumentException if the file is not a complete backup; the message names the line
      * @throws WhatnotException if the cluster refuses a line, which the message names. All lines before it are restored, and perhaps

@@ -15,6 +15,18 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #isHeld}, {@link #remaining} and {@link #ensureHeld} are safe: they return that the lease is held only if the servers
  * can't have ended it yet. The client knows this from the times at which it sent its requests, and from the cluster time in the
  * answers. So a client that has lost its connection gives up the lease before the servers do, independent of its wall clock.
+ *
+ * <p>The monotonic clock of a suspended machine may stop, while cluster time continues. So the client also reads the wall clock,
+ * twice a second and whenever it checks a lease. If that has moved at least a second more than the monotonic clock, the client
+ * counts the difference as time that has passed, and sends a heartbeat at once.
+ * <ul>
+ * <li>A lease that seems to have run out is reported as lost only after a second, unless the cluster confirms it first. So leases
+ * survive a step of the clock, and after a suspension their holders hear of the loss within two seconds.
+ * <li>A holder that checks such a lease before the confirmation has come is told that it is not held. That lease stays lost.
+ * <li>The wall clock never makes a lease last longer.
+ * <li>The client does not notice a suspension of up to a second, or one during which the wall clock was moved back by the same
+ * time.
+ * </ul>
  */
 public interface LeaseContext extends AutoCloseable {
     /** The id of the lease in the cluster. */

@@ -29,6 +29,13 @@ public interface WatchRequest {
      *
      * <p>This method returns before the watch is active on a node, so the watch may miss changes that you make directly
      * afterwards. To avoid this, wait for {@link WatchSubscription#started}, or use {@link #initialState}.
+     *
+     * <p>If a node no longer has the events, the client asks each other node once, and waits up to 3 s for its answer. If none has
+     * them, it reads the current state, and calls {@link WatchListener#resynced}.
+     *
+     * <p>A watch that has started ends only if its namespace is dropped or its permission is revoked. After any other refusal the
+     * client tries the other nodes, without a limit. If nodes deny the permission to resume the watch, it ends when no node that
+     * answers accepts it, and two nodes (or the only one) have denied it.
      */
     WatchSubscription start(WatchListener listener);
 

@@ -10,7 +10,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes what Netty and the JDK would keep of an application's class loader after its client is closed. */
+/**
+ * Removes what Netty and the JDK would keep of an application's class loader after its client is closed.
+ *
+ * <p>Some things stay after the last close. One thread of Netty stays a second longer, which Tomcat does not report. With {@code
+ * raft.log: rocksdb} on Java 17, the JDK's "process reaper" stays until a minute after the node's start. With the separate
+ * artifacts, JRaft's static threads stay while the application runs JRaft nodes of its own. Java 25 holds the class loader by a
+ * soft reference, so it may collect it only when memory is short.
+ */
 public final class Leftovers {
     private static final Logger LOG = LoggerFactory.getLogger(Leftovers.class);
 

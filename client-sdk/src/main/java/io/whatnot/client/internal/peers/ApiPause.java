@@ -6,7 +6,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoField;
 
-/** Spares an API server that is overloaded or failing: after such an answer, this process sends it nothing for a while. */
+/**
+ * Spares an API server that is overloaded or failing: after such an answer, this process sends it nothing for a while.
+ *
+ * <p>That is an answer with status 429 or 5xx. The pause grows to 12 s at most, unless {@code Retry-After} asks for more; that
+ * counts up to 60 s.
+ */
 final class ApiPause {
     private static final long FIRST_MILLIS = 500;
     private static final long GROWN_MILLIS_MAX = 8_000;

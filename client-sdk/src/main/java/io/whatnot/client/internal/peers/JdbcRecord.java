@@ -9,7 +9,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The cluster's record, as a row of the table. */
+/**
+ * The cluster's record, as a row of the table.
+ *
+ * <p>If a replica answers a read of the record, the leader goes on, but the next leader must wait for the lag.
+ */
 final class JdbcRecord implements Platform.RecordStore {
     static final String NAME = "record";
 

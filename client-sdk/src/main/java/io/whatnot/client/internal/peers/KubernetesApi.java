@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Requests to the API server, in one namespace. Each has its own connection, so no thread remains. An outcome counts only if
  * the answer has Kubernetes' own form: a proxy's "404" does not say that an object is gone.
+ *
+ * <p>A request has 5 s to connect, 5 s until the answer begins, and 5 s until it ends. The answer has up to 64 MiB.
  */
 final class KubernetesApi {
     static final int ANSWER_BYTES_MAX = 64 << 20;

@@ -186,6 +186,9 @@ final class PeerTable {
     /**
      * Checks that a row can exist only once, and that the cluster is not in another table of this name. Otherwise two instances
      * could each create a record.
+     *
+     * <p>It inserts a row twice, so the database may log one duplicate key. If a table of this name in another schema lists
+     * instances of the cluster, the instance refuses to go on until the table is named with its schema.
      */
     void requireOnlyHome() throws IOException {
         String probe = "probe " + newVersion();

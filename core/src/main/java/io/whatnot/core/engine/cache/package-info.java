@@ -1,6 +1,6 @@
 /**
- * The nodes' part in coherent caches; {@code caches.md}, beside {@code whatnot.proto}, has the protocol. The state machine knows nothing
- * of caches: it sees leases and ephemeral elements. Every node finds their events in a {@link CacheHistory}, and the leader's
+ * The nodes' part in coherent caches; {@code caches.md}, beside {@code whatnot.proto}, has the protocol. The state machine has no commands
+ * for caches: it sees leases and ephemeral elements. Every node finds their events in a {@link CacheHistory}, and the leader's
  * {@link CacheHub} passes them to readers and tells writers when that is done.
  */
 @NullMarked

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the cluster learns of roles, tables and ids. All versions must agree on it. Two rows may share a hash, but one row must never have
  * two. So a hash leaves out the tenant, since tenants can share a row, and whatever a database may ignore when it compares ids.
+ *
+ * <p>Ids are told apart by their texts, whole and decimal numbers, UUIDs, enums, bytes and local dates. Entities whose ids differ
+ * only in other parts are dropped together.
  */
 public final class Hashes {
     /** Every write of a table also counts for this group. */
