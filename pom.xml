@@ -5,7 +5,7 @@
     <!-- The versions that users get are those that are tested here. -->
     <groupId>io.whatnot</groupId>
     <artifactId>whatnot-bom</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>client-sdk/bom/pom.xml</relativePath>
   </parent>
   <artifactId>whatnot-parent</artifactId>
@@ -273,6 +273,27 @@
     </pluginManagement>
     <plugins>
       <plugin>
+        <!-- Scripts and tests put all jars of a folder on a class path. -->
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>other-versions</id>
+            <phase>prepare-package</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes><include>*whatnot-*.jar</include><include>*lib/whatnot-*.jar</include><include>whatnot-*.tar.gz</include></includes>
+                  <excludes><exclude>**/*-${project.version}*</exclude></excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>3.7.0</version>
         <executions>
@@ -324,6 +345,16 @@
       <!-- For scripts/compare. No other build needs the libraries of Whatnot's peers. -->
       <id>compare</id>
       <modules><module>raft-node/verification/compare</module></modules>
+    </profile>
+    <profile>
+      <!-- For scripts/release. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin><artifactId>maven-source-plugin</artifactId></plugin>
+          <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId></plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Random and exhaustive tests at their full size; see TestSize. -->

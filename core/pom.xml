@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.whatnot</groupId>
     <artifactId>whatnot-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>whatnot-core</artifactId>
   <name>Whatnot core</name>
@@ -38,6 +38,9 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource><directory>src/main/version</directory><targetPath>io/whatnot/core/wire</targetPath><filtering>true</filtering></resource>
+    </resources>
     <plugins>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>

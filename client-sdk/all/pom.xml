@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.whatnot</groupId>
     <artifactId>whatnot-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>whatnot-all</artifactId>
@@ -12,6 +12,7 @@
   <description>The SDK, an elastic instance, the caches and all adapters, with their libraries in packages of their own.</description>
 
   <properties>
+    <maven.source.skip>true</maven.source.skip>
     <module.name>io.whatnot.all</module.name>
     <legal>${project.build.outputDirectory}/META-INF/whatnot-all</legal>
   </properties>
@@ -112,6 +113,44 @@
         <artifactId>maven-jar-plugin</artifactId>
         <!-- Otherwise the last shaded jar would be the input of the next. -->
         <configuration><forceCreation>true</forceCreation></configuration>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <goals><goal>jar</goal></goals>
+            <configuration>
+              <classifier>sources</classifier>
+              <classesDirectory>${project.build.directory}/sources/java</classesDirectory>
+              <!-- Scripts find the jar by a pattern. -->
+              <outputDirectory>${project.build.directory}/sources</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- The sources of all modules inside, so that an IDE shows their Javadoc. -->
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <phase>prepare-package</phase>
+            <goals><goal>copy-resources</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/sources/java</outputDirectory>
+              <resources>
+                <resource><directory>../../core/src/main/java</directory></resource>
+                <resource><directory>../src/main/java</directory></resource>
+                <resource><directory>../cache/src/main/java</directory></resource>
+                <resource><directory>../testing/src/main/java</directory></resource>
+                <resource><directory>../integrations/hessian/src/main/java</directory></resource>
+                <resource><directory>../integrations/hibernate/src/main/java</directory></resource>
+                <resource><directory>../integrations/opentelemetry/src/main/java</directory></resource>
+                <resource><directory>../integrations/spring/src/main/java</directory></resource>
+                <resource><directory>../../raft-node/src/main/java</directory></resource>
+                <resource><directory>../../raft-node/embedded/src/main/java</directory></resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>

@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.whatnot</groupId>
   <artifactId>whatnot-bom</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Whatnot BOM</name>
   <description>The versions of Whatnot's artifacts, and of the libraries that the SDK was tested with. The build uses the same.</description>
@@ -15,6 +15,8 @@
   </licenses>
 
   <properties>
+    <!-- The version of all artifacts. The samples and the manual show it too, and DocumentsTest compares them with this one. -->
+    <revision>0.6.0-SNAPSHOT</revision>
     <netty.version>4.2.18.Final</netty.version>
     <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -50,5 +52,22 @@
         <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version></plugin>
       </plugins>
     </pluginManagement>
+    <plugins>
+      <plugin>
+        <!-- An installed pom must have the version in place of the property. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.8.0</version>
+        <configuration>
+          <flattenMode>resolveCiFriendliesOnly</flattenMode>
+          <updatePomFile>true</updatePomFile>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+          <flattenedPomFilename>published-pom.xml</flattenedPomFilename>
+        </configuration>
+        <executions>
+          <execution><id>flatten</id><phase>verify</phase><goals><goal>flatten</goal></goals></execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 </project>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.whatnot</groupId>
     <artifactId>whatnot-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>whatnot-cache</artifactId>

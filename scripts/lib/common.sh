@@ -23,7 +23,7 @@ is_built() {
 # Whether "./mvnw verify" or the like has made all programs, of what is in these folders now. The first module's jar is the oldest.
 is_packaged() {
   local first samples cli
-  first=$(ls -t "$root"/core/target/whatnot-core-*-SNAPSHOT.jar 2>/dev/null | head -n 1)
+  first=$(ls -t "$root"/core/target/whatnot-core-*[0-9T].jar 2>/dev/null | head -n 1)
   # Modules are built side by side, so either of these can be the last.
   samples=$(ls -t "$root"/client-sdk/samples/target/whatnot-samples-*.jar 2>/dev/null | head -n 1)
   cli=$(ls -t "$root"/client-sdk/cli/target/whatnot-cli-*.jar 2>/dev/null | head -n 1)

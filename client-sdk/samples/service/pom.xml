@@ -13,16 +13,20 @@
   <artifactId>service</artifactId>
   <version>1.0</version>
 
+  <properties>
+    <whatnot.version>0.6.0-SNAPSHOT</whatnot.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.whatnot</groupId>
       <artifactId>whatnot-spring-boot-starter</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>${whatnot.version}</version>
     </dependency>
     <dependency>
       <groupId>io.whatnot</groupId>
       <artifactId>whatnot-embedded</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>${whatnot.version}</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -8,6 +8,7 @@
   <version>1.0</version>
 
   <properties>
+    <whatnot.version>0.6.0-SNAPSHOT</whatnot.version>
     <spring-boot.version>4.2.0</spring-boot.version>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -29,17 +30,17 @@
     <dependency>
       <groupId>io.whatnot</groupId>
       <artifactId>whatnot-spring-boot-starter</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>${whatnot.version}</version>
     </dependency>
     <dependency>
       <groupId>io.whatnot</groupId>
       <artifactId>whatnot-embedded</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>${whatnot.version}</version>
     </dependency>
     <dependency>
       <groupId>io.whatnot</groupId>
       <artifactId>whatnot-hibernate</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>${whatnot.version}</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -62,7 +63,7 @@
     <dependency>
       <groupId>io.whatnot</groupId>
       <artifactId>whatnot-testing</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>${whatnot.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -7,6 +7,7 @@
   <version>1.0</version>
 
   <properties>
+    <whatnot.version>0.6.0-SNAPSHOT</whatnot.version>
     <maven.compiler.release>17</maven.compiler.release>
     <main>com.example.shop.Main</main>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -16,7 +17,7 @@
     <dependency>
       <groupId>io.whatnot</groupId>
       <artifactId>whatnot-client-sdk</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>${whatnot.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -50,7 +51,7 @@
         <dependency>
           <groupId>io.whatnot</groupId>
           <artifactId>whatnot-raft-node</artifactId>
-          <version>0.1.0-SNAPSHOT</version>
+          <version>${whatnot.version}</version>
         </dependency>
       </dependencies>
     </profile>

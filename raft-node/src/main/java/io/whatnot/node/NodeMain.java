@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -29,7 +30,7 @@ public final class NodeMain {
 
     private static final String FRESH = "--fresh";
     private static final String USAGE = """
-            Runs a node of a Whatnot cluster.
+            Runs a node of a Whatnot cluster. A space can stand for the = of any flag.
 
               --config=FILE
               --check     only check the configuration
@@ -48,7 +49,8 @@ public final class NodeMain {
     public static void main(String[] arguments) throws InterruptedException {
         acceptClassesOfJRaft();
         shortenCachingOfNames();
-        List<String> list = List.of(arguments);
+        List<String> list =
+                ConfigReader.joinValues(List.of(arguments), Set.of("--help", "--check", "--join", FRESH, CONFIRMED));
         try {
             setUpLogging(list);
         } catch (IOException e) {

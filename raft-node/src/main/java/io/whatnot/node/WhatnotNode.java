@@ -8,6 +8,7 @@ import io.whatnot.core.model.AuditRecord;
 import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.Tracing;
 import io.whatnot.core.protocol.v1.V1;
+import io.whatnot.core.wire.BuildVersion;
 import io.whatnot.core.wire.CurrentSecret;
 import io.whatnot.core.wire.Endpoints;
 import io.whatnot.core.wire.GrpcWire;
@@ -302,7 +303,7 @@ public final class WhatnotNode implements AutoCloseable {
                 reads);
         log.advertiseEtcd(settings.url());
         return new EtcdPort(
-                config, settings, new EtcdPort.Node(engine, methods, transport, log.loop(), hosts, Versions.OWN));
+                config, settings, new EtcdPort.Node(engine, methods, transport, log.loop(), hosts, BuildVersion.TEXT));
     }
 
     private List<EtcdMember> etcdMembers() {
@@ -464,7 +465,7 @@ public final class WhatnotNode implements AutoCloseable {
                 .putAllCounters(log.counters())
                 .setLog(config.logOnDisk() ? "rocksdb" : "memory")
                 .setCertificateExpiresMillis(certificateExpiresMillis())
-                .setVersion(Versions.OWN);
+                .setVersion(BuildVersion.TEXT);
         EtcdPort port = etcd;
         if (port != null) {
             status.putAllCounters(port.counters());

@@ -29,6 +29,7 @@ import io.whatnot.cli.locks.SessionsCommand;
 import io.whatnot.cli.locks.TopCommand;
 import io.whatnot.cli.locks.WhyCommand;
 import io.whatnot.client.WhatnotException;
+import io.whatnot.core.wire.BuildVersion;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -45,6 +46,7 @@ import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IExecutionStrategy;
 import picocli.CommandLine.IParameterExceptionHandler;
+import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
@@ -58,9 +60,16 @@ import picocli.CommandLine.UnmatchedArgumentException;
 @Command(
         name = "whatnot",
         mixinStandardHelpOptions = true,
-        version = "whatnot 0.1.0-SNAPSHOT",
+        versionProvider = Whatnot.Version.class,
         description = "The command-line client of Whatnot clusters.")
 public final class Whatnot {
+    static final class Version implements IVersionProvider {
+        @Override
+        public String[] getVersion() {
+            return new String[] {"whatnot " + BuildVersion.TEXT};
+        }
+    }
+
     /** In the order of the help. */
     private static final List<Class<?>> COMMANDS = List.of(
             StatusCommand.class,

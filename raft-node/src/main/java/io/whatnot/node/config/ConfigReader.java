@@ -41,6 +41,23 @@ public final class ConfigReader {
         this.howToSet = howToSet;
     }
 
+    /** Turns each {@code --NAME VALUE} into {@code --NAME=VALUE}, unless the flag is one of the switches, or another flag follows. */
+    public static List<String> joinValues(List<String> arguments, Set<String> switches) {
+        List<String> joined = new ArrayList<>();
+        for (String argument : arguments) {
+            String last = joined.isEmpty() ? "" : joined.get(joined.size() - 1);
+            if (last.startsWith("--")
+                    && !last.contains("=")
+                    && !switches.contains(last)
+                    && !argument.startsWith("--")) {
+                joined.set(joined.size() - 1, last + "=" + argument);
+            } else {
+                joined.add(argument);
+            }
+        }
+        return joined;
+    }
+
     /**
      * Reads the configuration from the arguments and the environment.
      *
@@ -157,6 +174,12 @@ public final class ConfigReader {
                 continue;
             }
             int equals = argument.indexOf('=');
+            if (argument.equals("--config")
+                    || (argument.startsWith("--") && SettingNames.find(argument.substring(2)) != null)) {
+                problems.add(
+                        "flag " + argument + " has no value: write " + argument + " VALUE or " + argument + "=VALUE");
+                continue;
+            }
             if (!argument.startsWith("--") || equals < 0) {
                 problems.add("argument \"" + argument + "\" is invalid: write --NAME=VALUE, --fresh or --join");
                 continue;

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -686,5 +687,19 @@ final class ConfigReaderTest {
         assertThatThrownBy(() -> ConfigReader.read(node, Map.of("WHATNOT_RAFT_LOG", "disk")))
                 .hasMessageContaining(
                         "environment variable WHATNOT_RAFT_LOG: raft.log is \"disk\"; write memory or rocksdb");
+    }
+
+    @Test
+    void aValueMayFollowItsFlagAfterASpace() {
+        List<String> given = List.of(
+                "--config", "a b=c.yaml", "--fresh", "stray", "--node=n1", "extra", "--data", "--cluster", "shop");
+
+        List<String> joined = ConfigReader.joinValues(given, Set.of("--fresh"));
+
+        assertThat(joined)
+                .containsExactly(
+                        "--config=a b=c.yaml", "--fresh", "stray", "--node=n1", "extra", "--data", "--cluster=shop");
+        assertThatThrownBy(() -> ConfigReader.read(List.of("--data"), Map.of()))
+                .hasMessageContaining("flag --data has no value");
     }
 }
