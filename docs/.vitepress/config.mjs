@@ -1,4 +1,4 @@
-// The documentation as a site with a search, made by scripts/site. Its pages are those of this folder, and README.md is the first.
+// The documentation as a site with a search, made by scripts/site. It puts all pages into one folder, and the project's README.md is the first.
 
 const page = (text, link) => ({ text, link });
 
@@ -13,11 +13,11 @@ export default {
     outline: [2, 3],
     sidebar: [
       { text: 'Write an application', items: [
-        page('Tutorial', '/tutorial'), page('How Whatnot works', '/overview'), page('Java guide', '/java'), page('Spring Boot', '/spring'), page('Caching', '/caching'),
+        page('Tutorial', '/tutorial'), page('How Whatnot works', '/overview'), page('Java guide', '/java'), page('Spring', '/spring'), page('Caching', '/caching'),
         page('Deploying your service', '/elastic'), page('When something is wrong', '/troubleshooting'), page('Coming from another system', '/coming-from') ] },
       { text: 'Run servers', items: [
         page('Running servers', '/operations'), page('Command line', '/cli'), page('Monitoring', '/monitoring'), page('Security', '/security'), page("etcd's clients", '/etcd'),
-        page('Nodes with folders', '/embedded'), page('Upgrades', '/compatibility'), page('Changelog', '/CHANGELOG'), page('Performance', '/performance') ] },
+        page('Nodes with folders', '/embedded'), page('Versions and upgrades', '/compatibility'), page('Changelog', '/CHANGELOG'), page('Performance', '/performance') ] },
       { text: 'The exact rules', items: [
         page('Guarantees', '/guarantees'), page('The rules', '/semantics'), page('Elastic clusters', '/elastic-rules'), page('Caching', '/cache-rules'), page('Hibernate', '/hibernate'), page('Artifacts', '/artifacts'), page('Limits', '/limits'),
         page('Errors', '/errors'), page('Protocol', '/protocol'), page('Glossary', '/glossary') ] },

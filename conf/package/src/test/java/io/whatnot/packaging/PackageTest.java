@@ -198,8 +198,9 @@ final class PackageTest {
 
     @Test
     void theConfigurationInThePackageIsGoodAsItIs() throws Exception {
-        String config = "--config=" + unpacked.resolve("conf").resolve("whatnot.yaml");
-        assertThat(run(SMALL, program("whatnot-node").toString(), config, "--check"))
+        String config = unpacked.resolve("conf").resolve("whatnot.yaml").toString();
+        assertThat(run(SMALL, program("whatnot-node").toString(), "--config=" + config, "--check"))
+                .isEqualTo(run(SMALL, program("whatnot-node").toString(), "--config", config, "--check"))
                 .isEqualTo(new Ran(DONE, "the configuration is valid\n"));
     }
 

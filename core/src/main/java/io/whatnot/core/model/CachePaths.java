@@ -29,7 +29,7 @@ public record CachePaths(String namespace, AbsolutePath root) {
     /** The mark whose value is {@link CacheKeys#STANDING}. All writers share it, and nobody deletes it. */
     public static final String STANDING_MARK = MARKS + "/standing";
 
-    /** Readers of 565fbcc1 and earlier trust the elements here to list all writes. */
+    /** Readers of release 0.4 and earlier trust the elements here to list all writes. */
     public static final String NOTES = "notes";
 
     public static final String WRITER_LABEL = "writer of a cache";

@@ -30,7 +30,10 @@ final class ProtocolGuideTest {
     @Test
     void theGuideLinksTheClientsThatCiRunsAndShowsNoOther() throws IOException {
         for (String client : List.of("small.js", "whatnot.js")) {
-            assertThat(GUIDE).content().contains("(" + SAMPLES + client + ")").doesNotContain("```js");
+            assertThat(GUIDE)
+                    .content()
+                    .contains("(../" + SAMPLES + client + ")")
+                    .doesNotContain("```js");
             assertThat(Path.of(SAMPLES, "check.js")).content().contains("require('./" + client + "')");
         }
     }

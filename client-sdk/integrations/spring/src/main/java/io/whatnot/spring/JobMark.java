@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionException;
  *
  * <p>With {@link Expiry#WITH_SESSION} the mark is ephemeral, and a second element keeps {@code lockAtLeastFor}.
  *
- * <p>The provider of release 0aa40749 locks the mark's path, and runs the job only if no element is there. So it
+ * <p>The provider of release 0.2 locks the mark's path, and runs the job only if no element is there. So it
  * respects a mark, and its lock makes the cluster refuse a mark with LOCKED.
  */
 final class JobMark {

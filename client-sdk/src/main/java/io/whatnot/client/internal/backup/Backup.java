@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Writes a backup for {@link Restore}: a header, one line per item, and the line count at the end. */
+/**
+ * Writes a backup for {@link Restore}. The first line has the version of the format and the id, term and epoch of the cluster, and the last
+ * the number of lines. Each other is a {@link BackupLine}, or an element as in an {@link Export}.
+ */
 public final class Backup {
     /** The format version. Different format versions can't read each other's files. */
     static final int VERSION = 1;

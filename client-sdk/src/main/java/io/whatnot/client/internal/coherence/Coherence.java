@@ -137,7 +137,7 @@ public final class Coherence {
      * Begins to mark the keys and groups of a commit, at least one. All readers must {@linkplain #requireMarks require marks}.
      *
      * @param groups groups that cover all the keys. They are marked instead if this client has too many marks
-     * @param excludesOlderReaders whether readers of b1529a0a must also drop all their keys, and store nothing
+     * @param excludesOlderReaders whether readers of release 0.5 must also drop all their keys, and store nothing
      */
     public MarkedCommit mark(CacheKeys keys, Collection<Long> groups, boolean excludesOlderReaders) {
         return cache.client.context.lock().get(() -> new MarkedCommit(cache, keys, groups, excludesOlderReaders));

@@ -51,7 +51,7 @@ final class SharedMarks {
         return mark != null && mark.hidesFor(time);
     }
 
-    /** The mark that keeps readers of b1529a0a from storing. All processes put the same element, which only extends its ttl. */
+    /** The mark that keeps readers of release 0.5 from storing. All processes put the same element, which only extends its ttl. */
     Mark standing() {
         if (standing == null || !isUsable(standing, Mark.WAIT)) {
             standing = new Mark(cache, cache.paths.resolve(CachePaths.STANDING_MARK), CacheKeys.STANDING);

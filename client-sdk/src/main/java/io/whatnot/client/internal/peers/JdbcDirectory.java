@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 
 /**
  * A table as the platform of one instance. The cluster has the rows {@code record} and {@code secret}, and a row for
- * each instance, whose name is its endpoint. Its content has the nonce, the port for peers, and the word {@code outsider} if it is one, with blanks between them. Release {@code 565fbcc1}
+ * each instance, whose name is its endpoint. Its content has the nonce, the port for peers, and the word {@code outsider} if it is one, with blanks between them. Release {@code release 0.4}
  * leaves it empty.
  */
 public final class JdbcDirectory implements Directory, AutoCloseable {

@@ -27,7 +27,7 @@ public final class RaftStream implements FrameListener<RaftMessages.Frame> {
 
     static final String FILE_LANE = "file";
 
-    /** The id of a request that wants no response. The release 344ed58d sends its commit notices so. */
+    /** The id of a request that wants no response. Release 0.3 sends its commit notices so. */
     public static final long ONE_WAY = 0;
 
     /** The id of the request for the other node's level. The ids of other requests count up from 1. */

@@ -39,6 +39,20 @@ final class CiStepsTest {
     private record Run(int code, String output) {}
 
     @Test
+    void theWorkflowForGitHubNamesEachStepOnce() throws Exception {
+        List<String> steps = Files.readAllLines(Path.of("../../../.ci/run")).stream()
+                .filter(line -> line.startsWith("step "))
+                .map(line -> line.split(" +", -1)[1])
+                .filter(step -> !List.of("packages", "engine", "install").contains(step)) // the others need them
+                .toList();
+
+        assertThat(Files.readAllLines(Path.of("../../../.github/workflows/ci.yml")))
+                .filteredOn(line -> line.matches(" {10}- [a-z -]+"))
+                .flatMap(line -> List.of(line.substring(12).split(" ", -1)))
+                .containsExactlyInAnyOrderElementsOf(steps);
+    }
+
+    @Test
     void aRunGoesOnAfterFailuresAndListsEachWithItsSeedAndItsCommand() throws Exception {
         Files.writeString(folder.resolve("maven"), MAVEN);
 

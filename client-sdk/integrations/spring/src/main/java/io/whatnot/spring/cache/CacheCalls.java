@@ -21,7 +21,7 @@ import org.springframework.cache.interceptor.CachePutOperation;
 public final class CacheCalls implements MethodInterceptor {
     private final CacheInterceptor spring;
 
-    /** For each method, a class in which it only reads. Asking Spring again would take a large part of a hit's time. */
+    /** For each method, a class in which it only reads. So a hit need not ask Spring for its operations twice. */
     private final Map<Method, Class<?>> plainReads = new ConcurrentHashMap<>();
 
     public CacheCalls(CacheInterceptor spring) {

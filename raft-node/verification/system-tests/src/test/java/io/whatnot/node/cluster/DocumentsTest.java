@@ -2,6 +2,7 @@ package io.whatnot.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.core.wire.BuildVersion;
 import io.whatnot.node.cluster.TestSources.TestName;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
@@ -136,33 +137,53 @@ final class DocumentsTest {
     }
 
     @Test
-    void theReadmeAndTheMenuOfTheSiteListEveryPage() throws IOException {
+    void theIndexAndTheMenuOfTheSiteListEveryPage() throws IOException {
         String menu = Files.readString(ROOT.resolve("docs/.vitepress/config.mjs"));
-        String readme = Files.readString(ROOT.resolve("README.md"));
-        String table = readme.substring(readme.indexOf("## Documentation"));
-        for (Path page : files(".*\\.md", "docs")) {
+        String index = Files.readString(ROOT.resolve("docs/README.md"));
+
+        for (Path page : files(".*/docs/[a-z]+/.*\\.md", "docs")) {
             String name = page.getFileName().toString();
-            assertThat(table).containsOnlyOnce("(docs/" + name + ")");
+            assertThat(index).containsOnlyOnce("(" + page.getParent().getFileName() + "/" + name + ")");
             assertThat(menu).containsOnlyOnce("'/" + name.replace(".md", "") + "'");
         }
     }
 
     @Test
     void thePagesForApplicationsAreShortAndLeaveOutTheInnerWorkings() throws IOException {
-        String row = Files.readAllLines(ROOT.resolve("README.md")).stream()
-                .filter(line -> line.startsWith("| write an application |"))
-                .findFirst()
-                .orElseThrow();
         int words = 0;
-        for (MatchResult link : matches(LINK, row)) {
-            String page = Files.readString(ROOT.resolve(link.group(1)));
+        for (Path file : files(".*\\.md", "docs/applications")) {
+            String page = Files.readString(file);
             words += page.split("\\s+", -1).length;
             assertThat(matches(INNER_WORKINGS, LINK.matcher(page).replaceAll("]")))
                     .extracting(MatchResult::group)
-                    .as(link.group(1))
+                    .as(file.toString())
                     .isEmpty();
         }
         assertThat(words).isBetween(5_000, 15_000);
+    }
+
+    @Test
+    void theManualIsShort() throws IOException {
+        int words = 0;
+        for (Path page : files(".*\\.md", "docs", "README.md", "CHANGELOG.md")) {
+            words += Files.readString(page).strip().split("\\s+", -1).length;
+        }
+
+        assertThat(words).as("drop a topic or a repetition").isBetween(10_000, 54_000);
+    }
+
+    @Test
+    void allPagesAndSamplesShowTheVersionOfTheBuild() throws IOException {
+        List<Path> texts = new ArrayList<>(files(".*/pom\\.xml", MODULES));
+        texts.addAll(
+                files("(?!.*/compatibility\\.md).*\\.md", "docs", "README.md")); // that page has the earlier versions
+        List<String> shown = new ArrayList<>();
+        for (Path text : texts) {
+            matches(Pattern.compile("[0-9.]+-SNAPSHOT"), Files.readString(text))
+                    .forEach(version -> shown.add(text + ": " + version.group()));
+        }
+
+        assertThat(shown).isNotEmpty().allMatch(line -> line.endsWith(": " + BuildVersion.TEXT));
     }
 
     @Test

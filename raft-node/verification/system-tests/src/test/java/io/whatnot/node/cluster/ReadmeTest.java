@@ -2,7 +2,6 @@ package io.whatnot.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whatnot.client.NamespaceManager;
 import io.whatnot.core.testing.FreePorts;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -21,29 +20,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What README and the page on embedded nodes show is what works. */
+/** What the page on embedded nodes shows is what works. scripts/checks/release runs the example of the README. */
 @Timeout(60)
 final class ReadmeTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")
     private Path folder;
-
-    @Test
-    void theSnippetCompilesAndRunsAgainstACluster() throws Exception {
-        try (TestCluster cluster = TestCluster.start(folder.resolve("cluster"), 3)) {
-            String snippet = snippet("README.md").replace("127.0.0.1:7400", cluster.endpoint(0));
-            assertThat(snippet).contains(cluster.endpoint(0));
-
-            run(compile(snippet));
-
-            try (NamespaceManager whatnot = cluster.connect("reader")) {
-                assertThat(whatnot.namespace("shop")
-                                .get("/orders/eu/42")
-                                .map(e -> e.value().text()))
-                        .contains("paid");
-            }
-        }
-    }
 
     @Test
     void theInstanceOfTheEmbeddedPageStartsAndServes() throws Exception {
@@ -58,10 +40,6 @@ final class ReadmeTest {
         run(compile(snippet + "whatnot.createNamespace(\"shop\");\nserver.stop(0);\nwhatnot.close();\n"));
 
         assertThat(folder.resolve("data")).isDirectoryContaining("glob:**/raft-metadata*");
-    }
-
-    private static String snippet(String page) throws IOException {
-        return snippets(page).get(0);
     }
 
     /** The snippets of a page as one: each goes on where the one before it ended. */

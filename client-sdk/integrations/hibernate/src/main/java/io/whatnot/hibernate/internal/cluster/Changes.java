@@ -22,7 +22,7 @@ public final class Changes {
     /** Each with its role. */
     private final Map<Long, Long> keys = new HashMap<>();
 
-    /** The collections that readers of the release b1529a0a must drop as a whole, because theirs don't fall with an element. */
+    /** The collections that readers of release 0.5 must drop as a whole, because theirs don't fall with an element. */
     private final Set<Long> ofOlderReaders = new HashSet<>();
 
     public void addGroup(long group) {
@@ -76,7 +76,7 @@ public final class Changes {
         return of(groups, keys.keySet());
     }
 
-    /** Whether {@link #items} would leave old values with readers of the release b1529a0a. */
+    /** Whether {@link #items} would leave old values with readers of release 0.5. */
     boolean missesOlderReaders() {
         return !groups.containsAll(ofOlderReaders);
     }

@@ -81,7 +81,7 @@ public final class Hashes {
         return isComparable(id) ? key(role, id) : anyText(role);
     }
 
-    /** The same, and the key by which writers of the release b1529a0a name any row. */
+    /** The same, and the key by which writers of release 0.5 name any row. */
     public static LongStream allOfRow(long role, @Nullable Object id) {
         return isComparable(id) ? LongStream.of(key(role, id)) : LongStream.of(key(role, id), anyText(role));
     }
