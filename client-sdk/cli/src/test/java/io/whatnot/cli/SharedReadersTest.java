@@ -28,6 +28,7 @@ final class SharedReadersTest {
     /** The readers themselves, and the classes that read what the system or the product has written. */
     private static final Set<String> ALLOWED = Set.of(
             "Inputs",
+            "BuildVersion",
             "CheckedFile",
             "Console",
             "ProcessLock",
