@@ -38,7 +38,7 @@ public final class UnstoredLoads {
         this.stored = stored;
     }
 
-    /** @param subject such as {@code The cache "rates"} */
+    /** Turns the warnings on. They begin with the subject, such as {@code The cache "rates"}. */
     public synchronized void warnAs(Logger log, String subject) {
         this.log = log;
         this.subject = subject;

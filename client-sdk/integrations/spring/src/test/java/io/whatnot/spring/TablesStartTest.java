@@ -126,6 +126,7 @@ final class TablesStartTest extends TableInstances {
 
     /** While it has a shared connection, it hands out only that. */
     static class Sharing extends DriverManagerDataSource {
+        @SuppressWarnings("ThreadLocalUsage") // each test has its own
         final ThreadLocal<Connection> shared = new ThreadLocal<>();
 
         @Override

@@ -24,8 +24,10 @@ final class KilledTableWriterTest {
     private final JdbcTemplate database = new JdbcTemplate(new DriverManagerDataSource(Database.URL));
 
     private static Instance start(String name) throws IOException {
-        Stream<String> lists = WAYS.stream().map(way -> "--whatnot.cache.caches[" + way.table() + "].tables=" + way.table());
-        Stream<String> others = Stream.of("--whatnot.cache.defaults.expire-after-write=1d", "--whatnot.cache.defaults.reader-timeout=10s");
+        Stream<String> lists =
+                WAYS.stream().map(way -> "--whatnot.cache.caches[" + way.table() + "].tables=" + way.table());
+        Stream<String> others = Stream.of(
+                "--whatnot.cache.defaults.expire-after-write=1d", "--whatnot.cache.defaults.reader-timeout=10s");
         return new Instance(name, "tables", Stream.concat(lists, others).toArray(String[]::new));
     }
 
@@ -35,7 +37,9 @@ final class KilledTableWriterTest {
 
     private void awaitHitsThatEqualTheDatabase(Instance reader) {
         WAYS.forEach(way -> SOON.untilAsserted(() -> {
-            assertThat(reader.get("/stock?way=" + way)).as(way.table()).isEqualTo(count("select amount from " + way.table()));
+            assertThat(reader.get("/stock?way=" + way))
+                    .as(way.table())
+                    .isEqualTo(count("select amount from " + way.table()));
             assertThat(reader.get("/stock/is-cached?way=" + way)).isOne();
         }));
     }

@@ -34,7 +34,10 @@ record Stocks(CacheManager caches, DataSource database, EntityManager entities, 
     @GetMapping("/stock")
     long stock(@RequestParam("way") Way way) {
         return caches.getCache(way.table())
-                .get("key", () -> new JdbcTemplate(database).queryForObject("select amount from " + way.table(), Long.class));
+                .get(
+                        "key",
+                        () -> new JdbcTemplate(database)
+                                .queryForObject("select amount from " + way.table(), Long.class));
     }
 
     @GetMapping("/stock/is-cached")
@@ -48,10 +51,11 @@ record Stocks(CacheManager caches, DataSource database, EntityManager entities, 
         switch (way) {
             case AUTO_COMMIT -> new JdbcTemplate(database).update(sql);
             case TRANSACTION ->
-                transactions.executeWithoutResult(status -> entities.createNativeQuery(sql).executeUpdate());
-            case AFTER_COMMIT ->
                 transactions.executeWithoutResult(
-                        status -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        status -> entities.createNativeQuery(sql).executeUpdate());
+            case AFTER_COMMIT ->
+                transactions.executeWithoutResult(status ->
+                        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                             @Override
                             public void afterCommit() {
                                 new JdbcTemplate(database).update(sql);

@@ -45,18 +45,22 @@ public class Portal {
 
         @Cacheable("roles")
         public String roles(int id) {
-            return jdbc.queryForList("select * from role where id >= ? order by id", id).toString();
+            return jdbc.queryForList("select * from role where id >= ? order by id", id)
+                    .toString();
         }
 
         /** The view hides its tables from the check of loads. */
         @Cacheable(cacheNames = "menus", sync = true)
         public String menus(int id) {
-            return jdbc.queryForList("select * from all_menus where id >= ? order by id, name, parent", id).toString();
+            return jdbc.queryForList("select * from all_menus where id >= ? order by id, name, parent", id)
+                    .toString();
         }
 
         @Cacheable("staff")
         public String staff(int id) {
-            return entities.createQuery("select concat(id, name, coalesce(parent, 0)) from staff where id >= ?1 order by id", String.class)
+            return entities.createQuery(
+                            "select concat(id, name, coalesce(parent, 0)) from staff where id >= ?1 order by id",
+                            String.class)
                     .setParameter(1, id)
                     .getResultList()
                     .toString();

@@ -26,8 +26,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** One random unit of work. Its choices depend only on the seed, so it does the same on each side while the results are the same. */
 final class Program {
     private static final int IDS = 3;
-    private static final List<Kind> KINDS =
-            List.of(Kind.INSERT, Kind.INSERT, Kind.INSERT, Kind.INSERT, Kind.RENAME, Kind.RENAME, Kind.RENUMBER, Kind.DELETE);
+    private static final List<Kind> KINDS = List.of(
+            Kind.INSERT, Kind.INSERT, Kind.INSERT, Kind.INSERT, Kind.RENAME, Kind.RENAME, Kind.RENUMBER, Kind.DELETE);
 
     private final Side side;
     private final SplittableRandom dice;
@@ -141,7 +141,8 @@ final class Program {
 
     private void inTransactionOfALibrary() throws SQLException {
         if (dice.nextBoolean()) {
-            try (EntityManager entities = side.bean(instance, EntityManagerFactory.class).createEntityManager()) {
+            try (EntityManager entities =
+                    side.bean(instance, EntityManagerFactory.class).createEntityManager()) {
                 entities.getTransaction().begin();
                 try {
                     nextWrite("JPA without Spring").byJpa(entities);

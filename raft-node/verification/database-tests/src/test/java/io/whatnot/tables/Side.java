@@ -41,7 +41,8 @@ final class Side implements AutoCloseable {
             NamespaceManager client = cluster.client("instance-" + instances.size());
             instances.add(new SpringApplicationBuilder(Portal.class)
                     .web(WebApplicationType.NONE)
-                    .initializers((GenericApplicationContext context) -> context.registerBean(NamespaceManager.class, () -> client))
+                    .initializers((GenericApplicationContext context) ->
+                            context.registerBean(NamespaceManager.class, () -> client))
                     .properties(
                             "spring.main.banner-mode=off",
                             "logging.level.root=warn",
@@ -88,7 +89,9 @@ final class Side implements AutoCloseable {
     }
 
     CoherentCache.Stats stats(String cache) {
-        return ((CoherentCache<?, ?>) bean(0, CacheManager.class).getCache(cache).getNativeCache()).stats();
+        return ((CoherentCache<?, ?>)
+                        bean(0, CacheManager.class).getCache(cache).getNativeCache())
+                .stats();
     }
 
     @Override

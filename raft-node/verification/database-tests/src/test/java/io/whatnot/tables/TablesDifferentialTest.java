@@ -31,8 +31,8 @@ final class TablesDifferentialTest {
                 new Program(control, seed).run();
                 new Program(cached, seed).run();
                 if (!cached.trace.equals(control.trace)) {
-                    return Optional.of("program " + seed + " with caches:\n" + String.join("\n", cached.trace) + "\nand without:\n"
-                            + String.join("\n", control.trace));
+                    return Optional.of("program " + seed + " with caches:\n" + String.join("\n", cached.trace)
+                            + "\nand without:\n" + String.join("\n", control.trace));
                 }
                 control.trace.clear();
                 cached.trace.clear();

@@ -53,7 +53,8 @@ record Write(Kind kind, Table table, int id, int other, String name, boolean isB
         Properties options = new Properties();
         options.setProperty("closeConnection", "false");
         transactions.setProperties(options);
-        Configuration configuration = new Configuration(new Environment("test", transactions, new DriverManagerDataSource()));
+        Configuration configuration =
+                new Configuration(new Environment("test", transactions, new DriverManagerDataSource()));
         configuration.addMapper(Mapper.class);
         return new SqlSessionFactoryBuilder().build(configuration);
     }
@@ -65,14 +66,17 @@ record Write(Kind kind, Table table, int id, int other, String name, boolean isB
     /** Most programs should get to their commit. */
     boolean wouldFail(Connection connection) {
         return switch (kind) {
-            case INSERT -> has(connection, table, id) || (table.parent != null && !has(connection, table.parent, other));
+            case INSERT ->
+                has(connection, table, id) || (table.parent != null && !has(connection, table.parent, other));
             case RENUMBER -> table == Table.ORG || has(connection, table, other);
             case RENAME, DELETE -> false;
         };
     }
 
     private static boolean has(Connection connection, Table table, int id) {
-        return !templateOn(connection).queryForList("select id from " + table + " where id = ?", id).isEmpty();
+        return !templateOn(connection)
+                .queryForList("select id from " + table + " where id = ?", id)
+                .isEmpty();
     }
 
     private static JdbcTemplate templateOn(Connection connection) {
@@ -115,20 +119,20 @@ record Write(Kind kind, Table table, int id, int other, String name, boolean isB
         var target = DSL.table(DSL.name(table.toString()));
         Field<Integer> key = DSL.field(DSL.name("id"), Integer.class);
         Field<String> text = DSL.field(DSL.name("name"), String.class);
-        Query query =
-                switch (kind) {
-                    case INSERT ->
-                        jooq.insertInto(target, key, text, DSL.field(DSL.name("parent"), Integer.class))
-                                .values(id, name, parent())
-                                .onConflict(key)
-                                .doUpdate()
-                                .set(text, name);
-                    case RENAME -> jooq.update(target).set(text, name).where(key.eq(id));
-                    case RENUMBER -> jooq.update(target).set(key, other).where(key.eq(id));
-                    case DELETE -> jooq.deleteFrom(target).where(key.eq(id));
-                };
+        Query query = switch (kind) {
+            case INSERT ->
+                jooq.insertInto(target, key, text, DSL.field(DSL.name("parent"), Integer.class))
+                        .values(id, name, parent())
+                        .onConflict(key)
+                        .doUpdate()
+                        .set(text, name);
+            case RENAME -> jooq.update(target).set(text, name).where(key.eq(id));
+            case RENUMBER -> jooq.update(target).set(key, other).where(key.eq(id));
+            case DELETE -> jooq.deleteFrom(target).where(key.eq(id));
+        };
         if (isBatch) {
-            jooq.batch(List.of(jooq.update(DSL.table("audit")).set(text, name), query)).execute();
+            jooq.batch(List.of(jooq.update(DSL.table("audit")).set(text, name), query))
+                    .execute();
         } else {
             query.execute();
         }
@@ -146,7 +150,8 @@ record Write(Kind kind, Table table, int id, int other, String name, boolean isB
         } else if (kind == Kind.RENUMBER) {
             entities.createNativeQuery(sql()).executeUpdate();
         } else if (isBatch) {
-            String verb = kind == Kind.RENAME ? "update " + table + " set name = '" + name + "'" : "delete from " + table;
+            String verb =
+                    kind == Kind.RENAME ? "update " + table + " set name = '" + name + "'" : "delete from " + table;
             entities.createQuery(verb + " where id = " + id).executeUpdate();
         } else if ((row = entities.find(row.getClass(), id)) != null) {
             row.name = name;

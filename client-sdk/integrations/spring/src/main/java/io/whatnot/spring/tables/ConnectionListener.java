@@ -68,14 +68,13 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
                 begin(execution, queries);
             } catch (RuntimeException refusal) {
                 if (execution.isBatch()) {
-                    execution
-                            .getStatement()
-                            .clearBatch(); // the proxy has forgotten it, so a second try would be unseen
+                    // The proxy has forgotten it, so a second try would be unseen.
+                    execution.getStatement().clearBatch();
                 }
                 throw failure(refusal, REFUSED);
             }
         } catch (SQLException e) {
-            throw ConnectionListener.<RuntimeException>sneaky(e);
+            throw sneaky(e);
         }
     }
 
@@ -175,7 +174,7 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
             } catch (SQLException e) {
                 refused.addSuppressed(e);
             }
-            throw ConnectionListener.<RuntimeException>sneaky(refused);
+            throw sneaky(refused);
         }
     }
 
@@ -229,7 +228,7 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
             writes.send(after, mayGoOn);
         } catch (RuntimeException e) {
             if (throwsFailure) {
-                throw ConnectionListener.<RuntimeException>sneaky(failure(e, null));
+                throw sneaky(failure(e, null));
             }
             Adapter.LOG.debug("an eviction has failed after {}", after, e);
         }
@@ -263,7 +262,7 @@ final class ConnectionListener implements QueryExecutionListener, MethodExecutio
 
     /** The library's listeners declare no exception, but the methods of JDBC around them do. */
     @SuppressWarnings("unchecked")
-    private static <E extends Exception> E sneaky(SQLException failure) throws E {
+    private static <E extends Exception> RuntimeException sneaky(SQLException failure) throws E {
         throw (E) failure;
     }
 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * until {@link #start}, it only collects what is written, and caches with tables store nothing.
  */
 public final class TableCaches {
+    @SuppressWarnings("ThreadLocalUsage") // the caches of two applications may have the same names
     private final ThreadLocal<@Nullable ThreadActivity> threads = new ThreadLocal<>();
 
     private final AtomicBoolean hasWarned = new AtomicBoolean();
