@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Gets the tokens of one statement, and reports the names in the places of tables in its FROM clauses. Columns often have such names too. */
 final class FromClauses {
+    /** Clearing a bit can take as long as the set is large. Deeper parentheses are miscounted. */
+    private static final int DEPTH_MAX = 1_000;
+
     private static final Set<String> VERBS = Set.of("select", "update", "delete");
     private static final Set<String> BEFORE_TABLE = Set.of("only", "lateral", "[", "]", "{", "oj");
     private static final Set<String> AFTER_CLAUSE = Set.of(
@@ -66,7 +69,8 @@ final class FromClauses {
             if (previous.equals("as")) {
                 defined.add(latestName);
             }
-            hasVerb.clear(++depth);
+            depth = Math.min(depth + 1, DEPTH_MAX);
+            hasVerb.clear(depth);
             isInClause.set(depth, wasExpected);
             expectsTable = wasExpected;
         } else if (code.equals(")")) {

@@ -88,8 +88,10 @@ final class SqlScan {
         int count = 0;
         while (tokens.next()) {
             if (tokens.code().equals(";")) {
-                count += add(statement);
-                statement = new SqlStatement(this::addRead);
+                if (!statement.isEmpty()) {
+                    count += add(statement);
+                    statement = new SqlStatement(this::addRead);
+                }
             } else {
                 statement.accept(tokens);
             }

@@ -139,10 +139,12 @@ final class SqlScanTest {
 
     /** With quadratic time, each would take hours. */
     @ParameterizedTest
-    @ValueSource(strings = {"(", "'", "\"", "/*", "--", "a.", "$a", ";", "'\\", "update x set a = 1;", "update "})
+    @ValueSource(
+            strings = {"(select)", "'", "\"", "/*", "--", "a.", "$a", ";", "'\\", "update x set a = 1;", "update "})
     @Timeout(120)
     void tenMegabytesOfAnythingEnd(String part) {
-        String sql = "delete from role;" + part.repeat(10_000_000 / part.length());
+        String start = part.equals("(select)") ? "(".repeat(5_000_000) : "";
+        String sql = "delete from role;" + start + part.repeat((10_000_000 - start.length()) / part.length());
 
         assertThat(written(SqlScan.of(sql, TABLES::contains))).isEqualTo("role");
     }
