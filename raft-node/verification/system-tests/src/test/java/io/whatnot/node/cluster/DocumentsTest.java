@@ -143,7 +143,7 @@ final class DocumentsTest {
 
         for (Path page : files(".*/docs/[a-z]+/.*\\.md", "docs")) {
             String name = page.getFileName().toString();
-            assertThat(index).containsOnlyOnce("(" + page.getParent().getFileName() + "/" + name + ")");
+            assertThat(index).containsOnlyOnce("(" + page.getName(page.getNameCount() - 2) + "/" + name + ")");
             assertThat(menu).containsOnlyOnce("'/" + name.replace(".md", "") + "'");
         }
     }

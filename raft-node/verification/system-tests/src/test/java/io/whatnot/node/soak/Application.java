@@ -9,11 +9,13 @@ import io.whatnot.client.Tls;
 import io.whatnot.node.cluster.NodeProcess;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.stream.Stream;
 
 /** A process with a workload. On SIGTERM it closes its manager, and it ends with its standard input. */
@@ -54,7 +56,7 @@ final class Application {
     }
 
     /** FOLDER NAME, and what {@link #start} calls how. */
-    public static void main(String[] arguments) throws IOException, InterruptedException {
+    public static void main(String[] arguments) throws IOException, InterruptedException, ReflectiveOperationException {
         Path folder = Path.of(arguments[0]);
         String name = arguments[1];
         Workers workers = new Workers(BUSY.contains(name) ? 1 : SLOWDOWN);
@@ -67,12 +69,28 @@ final class Application {
                 whatnot.close();
             }));
             await().forever().until(() -> whatnot.readiness().isReady());
+            if (arguments[2].equals("instance")) {
+                startKeptThreadsOfJRaft();
+            }
             ServiceWork.start(whatnot.namespace("shop"), name, workers);
         }
         workers.report(folder, name);
         System.out.println(READY);
         System.in.transferTo(OutputStream.nullOutputStream());
         Runtime.getRuntime().halt(3);
+    }
+
+    /** These pools keep a few threads, but start some only when they first have work, which can be late in a run. That would look like a leak. */
+    private static void startKeptThreadsOfJRaft() throws ReflectiveOperationException {
+        for (String pool : List.of(
+                "rpc.RpcUtils#RPC_CLOSURE_EXECUTOR",
+                "util.ThreadPoolsFactory$GlobalThreadPoolHolder#INSTANCE",
+                "util.ThreadPoolsFactory$InternalClosureExecutorHolder#INSTANCE")) {
+            String[] names = pool.split("#", 2);
+            Field field = Class.forName("com.alipay.sofa.jraft." + names[0]).getDeclaredField(names[1]);
+            field.setAccessible(true);
+            ((ThreadPoolExecutor) field.get(null)).prestartAllCoreThreads();
+        }
     }
 
     private static NamespaceManager manager(Path folder, String name, String[] arguments) throws IOException {
