@@ -38,13 +38,14 @@ record Series(String name, boolean rejoins, List<Sample> samples) {
     }
 
     /**
-     * The lowest value, because logs, pools and connections come and go above it. An instance that rejoins fills its
-     * histories again, so its lowest heap only says how soon a sample came. There the upper quartile counts.
+     * The first decile, because logs, pools and connections come and go above it. The few values below it may be from just after a pause,
+     * which closes connections. An instance that rejoins fills its histories again, so its low heaps only say how soon a sample came.
+     * There the upper quartile counts.
      */
     private OptionalDouble level(Gauge gauge, int from, int to) {
         return values(gauge, from, to)
                 .sorted()
-                .skip(rejoins && gauge == Gauge.HEAP ? (to - from) * 3L / 4 : 0)
+                .skip(rejoins && gauge == Gauge.HEAP ? (to - from) * 3L / 4 : (to - from) / 10)
                 .findFirst();
     }
 

@@ -49,6 +49,14 @@ class SeriesTest {
                 .isTrue();
     }
 
+    /** A sample can come just after a pause, before the connections are back. */
+    @Test
+    void aShortDipIsNoGrowthAndHidesNone() {
+        assertThat(grows(Gauge.OPEN_FILES, i -> i == 150 ? 170 : 183)).isFalse();
+        assertThat(grows(Gauge.OPEN_FILES, i -> i == 250 ? 170 : 183 + Math.floor(i / 30.0)))
+                .isTrue();
+    }
+
     @Test
     void aThreadThatStaysAfterEachCrashShows() {
         assertThat(grows(Gauge.THREADS, i -> 40 + Math.floor(i / 15.0))).isTrue();

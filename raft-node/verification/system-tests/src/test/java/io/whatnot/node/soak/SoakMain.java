@@ -95,7 +95,7 @@ public final class SoakMain {
         boolean isJudged = seconds >= JUDGED_SECONDS_MIN;
         boolean grows = false;
         System.out.println(
-                "The lowest values of the second and the last third (of a rejoining heap, the upper quartile):");
+                "The first deciles of the second and the last third (of a rejoining heap, the upper quartile):");
         for (Series series : all) {
             for (Series.Levels levels : series.levels()) {
                 boolean hasGrown = isJudged && levels.hasGrown();
