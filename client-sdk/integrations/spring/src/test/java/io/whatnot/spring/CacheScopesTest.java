@@ -2,6 +2,7 @@ package io.whatnot.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.cache.internal.TransactionalCache;
 import io.whatnot.spring.cache.RequestStart;
 import io.whatnot.testing.LocalCluster;
 import io.whatnot.testing.LocalClusterExtension;
@@ -23,6 +24,7 @@ import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import reactor.core.publisher.Mono;
 
 /** Threads whose view of the data is older than their miss, or is not committed. */
 @Timeout(60)
@@ -133,6 +135,19 @@ final class CacheScopesTest {
                 () -> withSession(
                         true, () -> inRequest(() -> in(b.database, "REQUIRED", () -> a.read(KEY, "uncommitted")))));
         assertThat(a.read(KEY, "new")).isEqualTo("new");
+    }
+
+    @Test
+    void aMonoThatEndsInAnotherTransactionIsNotStoredAndDoesNotCountAsUnproven() {
+        CompletableFuture<String> result = new CompletableFuture<>();
+        a.catalog.findMono(KEY, Mono.fromFuture(result)).subscribe();
+
+        in(a.database, "REQUIRED", () -> result.complete("uncommitted"));
+
+        assertThat(a.read(KEY, "new")).isEqualTo("new");
+        TransactionalCache<?> cache = a.caches.named(a.products().getName()).core();
+        assertThat(cache.adapted().counts().unstored.byLabel()).containsEntry("other-scope", 1L);
+        assertThat(cache.unproven()).isZero();
     }
 
     @SuppressWarnings("try") // the resource is used through its thread

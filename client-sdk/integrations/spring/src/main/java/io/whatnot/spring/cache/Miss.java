@@ -39,6 +39,10 @@ final class Miss {
     /** Stores the value, now or at the commit, if that is safe. */
     void store(Supplier<ValueWrapper> value) {
         SourceAge age = load.age();
+        if (age instanceof SourceAge.Unknown unknown) {
+            discard(unknown.why());
+            return;
+        }
         if (age != null && !cache.core().isProven(age, lookup)) {
             return;
         }
@@ -50,6 +54,11 @@ final class Miss {
     }
 
     void discard(Reason why) {
+        cache.core().discard(lookup, why);
+    }
+
+    /** The same for a transaction of unknown age, which also has a meter of its own. */
+    void discardAsUnproven(Reason why) {
         cache.core().isProven(new SourceAge.Unknown(why), lookup);
     }
 }
