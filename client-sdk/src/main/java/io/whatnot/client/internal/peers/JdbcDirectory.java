@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 
 /**
  * A table as the platform of one instance. The cluster has the rows {@code record} and {@code secret}, and a row for
- * each instance, whose name is its endpoint. Its content has the nonce, the port for peers, and the word {@code outsider} if it is one, with blanks between them. Release {@code release 0.4}
- * leaves it empty.
+ * each instance, whose name is its endpoint. Its content has the nonce, the port for peers, and the word {@code outsider} if it is one,
+ * with blanks between them. Release 0.4 leaves it empty.
  */
 public final class JdbcDirectory implements Directory, AutoCloseable {
     private static final Pattern INSTANCE = Pattern.compile("-?[0-9]+ ([0-9]{1,5})( .*)?");
