@@ -13,7 +13,7 @@
   <version>1.0</version>
 
   <properties>
-    <whatnot.version>0.6.0-SNAPSHOT</whatnot.version>
+    <whatnot.version>0.7.0-SNAPSHOT</whatnot.version>
   </properties>
 
   <dependencies>

@@ -31,7 +31,6 @@ final class AllInOneUpgradeTest {
     private final List<ServiceProcess> running = new ArrayList<>();
     private PeersDatabase database;
     private Path classes;
-    private ServiceProcess today;
     private int products;
     private int count;
 
@@ -51,7 +50,7 @@ final class AllInOneUpgradeTest {
 
         ServiceProcess first = start(released);
         first.ask("create");
-        today = start(Jars.TODAY);
+        ServiceProcess today = start(Jars.TODAY);
         check(first, today);
 
         first.stop();
@@ -103,12 +102,9 @@ final class AllInOneUpgradeTest {
         assertDropped(reader, "collection 0", products, writer, "add " + id + " code-" + id, ++products);
         assertDropped(reader, "entity " + id, 0, writer, "raise-all", 1);
         assertDropped(reader, "query " + id, 1, writer, "raise-all", 2);
-        // After today's version has updated an element, the release has no hits for a minute. So that comes last.
-        if (!writer.equals(today)) {
-            assertDropped(reader, "entity " + id, 2, writer, "raise " + id, 3);
-            assertDropped(reader, "query " + id, 3, writer, "raise " + id, 4);
-            assertDropped(reader, "natural-id code-" + id, id, writer, "rename " + id + " other-" + id, 0);
-        }
+        assertDropped(reader, "entity " + id, 2, writer, "raise " + id, 3);
+        assertDropped(reader, "query " + id, 3, writer, "raise " + id, 4);
+        assertDropped(reader, "natural-id code-" + id, id, writer, "rename " + id + " other-" + id, 0);
         writer.ask("add " + -id + " passing-" + id);
         assertDropped(reader, "collection 0", products + 1, writer, "take-off-shelf " + -id, products);
     }

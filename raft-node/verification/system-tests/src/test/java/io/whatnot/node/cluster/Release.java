@@ -74,6 +74,15 @@ record Release(String commit) {
         return withAllInOne().contains(this);
     }
 
+    /** The releases in which the parents that a message creates end with it. */
+    static List<Release> fromLevelFourteen() {
+        return all().stream().skip(5).toList();
+    }
+
+    boolean hasLevelFourteen() {
+        return fromLevelFourteen().contains(this);
+    }
+
     /** The releases whose jars this run uses: the latest, or all with {@code -Dreleases=all}. */
     static List<Release> built() {
         return "all".equals(System.getProperty("releases")) ? all() : List.of(latest());

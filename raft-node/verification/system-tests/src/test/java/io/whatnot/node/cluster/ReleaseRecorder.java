@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.whatnot.client.NamespaceManager;
+import io.whatnot.client.Put;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.Value;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -87,7 +89,8 @@ final class ReleaseRecorder {
         try (NodeProcess process = start(node);
                 EtcdCaller etcd = node.etcdCaller();
                 ServiceProcess caching = startCachingClient(service, node);
-                NamespaceManager client = SampleData.client(null).connect(node.endpoint())) {
+                NamespaceManager client =
+                        SampleData.client(null).name("recorder").connect(node.endpoint())) {
             SampleKeys keys = new SampleKeys(etcd);
             await().atMost(Duration.ofMinutes(2)).ignoreExceptions().untilAsserted(keys::compact);
             keys.store("/in-snapshot/");
@@ -95,6 +98,7 @@ final class ReleaseRecorder {
                 caching.ask("invalidate 0");
                 publish(caching, client);
             }
+            putLastingMessage(client, "/in-snapshot/topic");
             caching.ask("write 0 first");
             caching.ask("read 3");
             while (client.nodes().get(0).appliedIndex() < SampleData.SNAPSHOT_ENTRIES) {
@@ -105,6 +109,7 @@ final class ReleaseRecorder {
             caching.ask("write 1 second");
             caching.ask("count");
             keys.store("in-log/");
+            putLastingMessage(client, "/in-log/topic");
             if (release.hasAllInOne()) {
                 publish(caching, client);
                 caching.ask("invalidate 1");
@@ -141,6 +146,17 @@ final class ReleaseRecorder {
         publisher.ask("publish message");
         await().atMost(Duration.ofMinutes(2))
                 .until(() -> client.namespace("shop").get("/news/topic-message").isEmpty());
+    }
+
+    /** A message that outlasts the recording, and so do its temporary parents. */
+    private void putLastingMessage(NamespaceManager client, String topic) throws InterruptedException {
+        if (release.hasLevelFourteen()) {
+            client.namespace("shop")
+                    .put(
+                            topic + "/topic-message",
+                            Value.of("lasting"),
+                            Put.with().ttl(Duration.ofDays(1)));
+        }
     }
 
     /** The record that a crashed instance leaves. Its tokens are far ahead of the clock, so only the record knows them. */

@@ -5,9 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.whatnot.cache.CoherentCache;
 import io.whatnot.client.Credentials;
+import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
 import io.whatnot.client.NodeStatus;
 import io.whatnot.client.Peers;
+import io.whatnot.client.Put;
 import io.whatnot.client.Tls;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.CacheKeys;
@@ -206,7 +208,9 @@ final class StoredDataTest {
     void theSubscriptionsHashesAndMarksOfCachesKeepTheirMeaning(Release release) throws Exception {
         List<String> then = Files.readAllLines(release.recorded("keys.report"));
         assertThat(then).anyMatch(line -> line.contains("label=" + CachePaths.subscriberLabel(2_500)));
-        assertThat(then).anyMatch(line -> line.startsWith("element shop:/news "));
+        assertThat(then.stream().anyMatch(line -> line.startsWith("element shop:/news ")))
+                .as("the parent of a message that has expired")
+                .isEqualTo(!release.hasLevelFourteen());
         byte[] mark = valueIn(then, CachePaths.of("shop", "/hibernate").resolve(CachePaths.MARKS));
         assertThat(CacheKeys.decode(ByteBuffer.wrap(mark)).encode())
                 .isEqualTo(mark)
@@ -225,10 +229,31 @@ final class StoredDataTest {
         }
     }
 
-    /** The value of the only child that a report has below that path. */
+    @ParameterizedTest
+    @MethodSource("io.whatnot.node.cluster.Release#fromLevelFourteen")
+    @SuppressWarnings("try") // the client uses the node
+    void theTemporaryParentsOfAMessageStillEndWithIt(Release release) throws Exception {
+        copy(release.recorded("keys"));
+
+        try (WhatnotNode node = start(StoredNode.withKeys(data));
+                NamespaceManager client = connect()) {
+            Namespace shop = client.namespace("shop");
+            for (String parent : List.of("/in-snapshot", "/in-log")) {
+                assertThat(shop.exists(parent)).isTrue();
+                shop.put(
+                        parent + "/topic/topic-message",
+                        Value.of("last"),
+                        Put.with().ttl(Duration.ofMillis(100)));
+
+                await().atMost(Duration.ofMinutes(2)).until(() -> !shop.exists(parent));
+            }
+        }
+    }
+
+    /** The value of the only child that a report has below that path. The standing mark is only for readers of 0.5. */
     private static byte[] valueIn(List<String> report, AbsolutePath parent) {
         List<String> children = StateReport.only(report, "element", "ephemeral").stream()
-                .filter(line -> line.contains(" shop:" + parent + "/"))
+                .filter(line -> line.contains(" shop:" + parent + "/") && !line.contains("/marks/standing "))
                 .toList();
         assertThat(children).hasSize(1);
         return HexFormat.of().parseHex(children.get(0).replaceAll(".* value=(\\w+) .*", "$1"));
