@@ -17,5 +17,10 @@ public enum Change {
     /** Slots of a semaphore pool were claimed. */
     CLAIMED,
     /** A claim ended. */
-    RELEASED
+    RELEASED,
+    /**
+     * The watch has missed events, so read again what you need. The SDK makes this event for a listener that would not learn of the gap
+     * otherwise, such as a lambda. It has the watched path, no value, and passes every filter.
+     */
+    GAP
 }

@@ -25,6 +25,12 @@ public sealed interface ElementCommand extends Command {
     /** The lease that protects this command, as its sequence in the same session; 0 for none. */
     long lease();
 
+    private static void checkTtl(long ttlMillis) {
+        if (ttlMillis != 0) {
+            Rules.between("ttl in milliseconds", ttlMillis, LeaseCommand.TTL_MILLIS_MIN, TTL_MILLIS_MAX);
+        }
+    }
+
     /**
      * Registers the element and all its missing parents. Does nothing if the element is already registered.
      *
@@ -47,19 +53,32 @@ public sealed interface ElementCommand extends Command {
      * @param namespace the namespace
      * @param path the parent
      * @param value the child's value; {@link Value#NONE} for no value
+     * @param ttlMillis the child is deleted after this time without a put; 0 for never
+     * @param ephemeral whether the child is deleted when this session ends
      * @param lease see {@link #lease()}; it must cover the child
      */
-    record RegisterUnique(String namespace, AbsolutePath path, Value value, long lease) implements ElementCommand {
+    record RegisterUnique(
+            String namespace, AbsolutePath path, Value value, long ttlMillis, boolean ephemeral, long lease)
+            implements ElementCommand {
         private static final SubPath LONGEST_NAME = SubPath.of("9".repeat(19) + "-" + Integer.MAX_VALUE);
 
         public RegisterUnique {
             Rules.namespace(namespace);
             Rules.notNegative("lease", lease);
+            checkTtl(ttlMillis);
             path.resolve(LONGEST_NAME); // throws if the child's path would be too deep or too long
+        }
+
+        /** Registers a permanent child. */
+        public RegisterUnique(String namespace, AbsolutePath path, Value value, long lease) {
+            this(namespace, path, value, 0, false, lease);
         }
 
         @Override
         public int minLevel() {
+            if (ttlMillis != 0 || ephemeral) {
+                return FeatureLevel.FIFTEENTH;
+            }
             return value.size() > VALUE_BYTES_MAX ? FeatureLevel.TWELFTH : FeatureLevel.FIRST;
         }
 
@@ -95,9 +114,7 @@ public sealed interface ElementCommand extends Command {
             Rules.namespace(namespace);
             Objects.requireNonNull(value, "value must not be null; register() makes an element without a value");
             Rules.notNegative("lease", lease);
-            if (ttlMillis != 0) {
-                Rules.between("ttl in milliseconds", ttlMillis, LeaseCommand.TTL_MILLIS_MIN, TTL_MILLIS_MAX);
-            }
+            checkTtl(ttlMillis);
         }
 
         @Override

@@ -65,8 +65,11 @@ public final class FeatureLevel {
     /** The parents that a {@linkplain TopicPaths message} creates are temporary, and need no locks. */
     public static final int FOURTEENTH = 14;
 
+    /** A {@linkplain ElementCommand.RegisterUnique unique child} can be ephemeral, or have a ttl. */
+    public static final int FIFTEENTH = 15;
+
     /** The newest level that this version supports. */
-    public static final int NEWEST = FOURTEENTH;
+    public static final int NEWEST = FIFTEENTH;
 
     /** The names of the settings that {@link #RATE_LIMITS} adds. */
     public static final Set<String> RATE_SETTINGS = Set.of(

@@ -1,6 +1,7 @@
 package io.whatnot.core.model;
 
 import io.whatnot.core.model.PathException.Rule;
+import java.net.URLEncoder;
 
 /**
  * One section of a path: 1 to 255 bytes of valid UTF-8 without {@code /} or control characters, neither {@code .} nor
@@ -28,6 +29,18 @@ public record SubPath(String name) implements Comparable<SubPath> {
      * @throws PathException if it breaks a rule */
     public static SubPath of(String name) {
         return new SubPath(name);
+    }
+
+    /**
+     * The section for any text, such as a URL or a name that a user has typed: {@code "/stock/" + SubPath.escape(sku)}. Different
+     * texts get different sections, and a text gets the same one in every process and release.
+     *
+     * <p>The text is encoded as by {@link URLEncoder}, so ASCII letters, digits and {@code . - _ *} stay. The texts {@code .} and
+     * {@code ..} have {@code %2E} for each dot, and the empty text is {@code %}. A result of more than 255 bytes is cut, and ends with
+     * {@code ~} and its SHA-256.
+     */
+    public static SubPath escape(String text) {
+        return new SubPath(Escaping.section(text));
     }
 
     /** Compares section names by code point, which is also the order of their UTF-8 bytes. */

@@ -65,7 +65,17 @@ public record Transaction(String namespace, List<Compare> compares, List<Operati
 
     @Override
     public int minLevel() {
-        return FeatureLevel.TRANSACTIONS;
+        return Math.max(minLevel(then), minLevel(otherwise));
+    }
+
+    private static int minLevel(List<Operation> operations) {
+        int level = FeatureLevel.TRANSACTIONS;
+        for (Operation operation : operations) {
+            if (operation instanceof Operation.Change change) {
+                level = Math.max(level, change.command.minLevel());
+            }
+        }
+        return level;
     }
 
     /** A condition of a transaction. */

@@ -24,6 +24,8 @@ final class ElementCodec {
                 .setNamespace(unique.namespace())
                 .setParent(unique.path().toString())
                 .setValue(CommonCodec.encode(unique.value()))
+                .setTtl(unique.ttlMillis())
+                .setEphemeral(unique.ephemeral())
                 .setLease(unique.lease());
     }
 
@@ -78,6 +80,8 @@ final class ElementCodec {
                 namespace,
                 AbsolutePath.parse(unique.getParent()),
                 CommonCodec.decode(known(unique.getValue())),
+                unique.getTtl(),
+                unique.getEphemeral(),
                 unique.getLease());
     }
 

@@ -71,6 +71,7 @@ public final class EventCodec {
             case UNLOCKED -> V1.Change.CHANGE_UNLOCKED;
             case CLAIMED -> V1.Change.CHANGE_CLAIMED;
             case RELEASED -> V1.Change.CHANGE_RELEASED;
+            case GAP -> throw new IllegalArgumentException("no message has a GAP: the SDK makes these events");
         };
     }
 

@@ -55,7 +55,8 @@ final class ExtremeValuesTest {
                     + " lease: 2 condition { if_version: 1 if_mod_revision: ID } }",
             "session: ID sequence: 9 delete { namespace: 'n' path: '/a' lease: 2 condition { if_version: 1"
                     + " if_mod_revision: ID } }",
-            "session: ID sequence: 9 register_unique { namespace: 'n' parent: '/a' value { bytes: 'v' } lease: 2 }",
+            "session: ID sequence: 9 register_unique { namespace: 'n' parent: '/a' value { bytes: 'v' } lease: 2"
+                    + " ttl: 10000 }",
             "session: ID sequence: 9 transact { namespace: 'n' compares { path: '/a' version: 1 } compares { held {"
                     + " session: ID sequence: 2 } } then { get { path: '/a' } } otherwise { get { path: '/a' } } }",
             "session: ID sequence: 9 owner: 'o' acquire { namespace: 'n' targets { path: '/l' mode: MODE_SHARED } ttl:"

@@ -100,7 +100,13 @@ public final class Generated {
                 () -> new ElementCommand.Register(namespace(), alphabet.path(), number()));
         generate(
                 ElementCommand.RegisterUnique.class,
-                () -> new ElementCommand.RegisterUnique(namespace(), parent(), value(), number()));
+                () -> new ElementCommand.RegisterUnique(
+                        namespace(),
+                        parent(),
+                        value(),
+                        random.nextBoolean() ? 0 : 100 + random.nextLong(1_000_000),
+                        random.nextBoolean(),
+                        number()));
         generate(
                 PoolCommand.Create.class,
                 () -> new PoolCommand.Create(
@@ -620,7 +626,7 @@ public final class Generated {
                 revision(),
                 random.nextInt(10_000),
                 alphabet.path(),
-                oneOf(Change.values()),
+                oneOf(EnumSet.complementOf(EnumSet.of(Change.GAP)).toArray(Change[]::new)),
                 oneOf(Cause.values()),
                 actor(),
                 number(),

@@ -173,6 +173,7 @@ public final class EventReplay {
             }
             case LOCKED, CLAIMED -> locked.add(locked(event));
             case UNLOCKED, RELEASED -> Require.that(locked.remove(locked(event)), event, "of what was not held");
+            case GAP -> throw new AssertionError("the cluster has sent " + event);
         }
     }
 

@@ -157,13 +157,29 @@ final class ReferenceElements {
         }
         List<AbsolutePath> missing = missing(namespace, path);
         Refused refused = refuseWrite(request, unique, path, missing);
+        if (refused == null && unique.ephemeral()) {
+            refused = refuseEphemeral(request.session(), null);
+        }
         if (refused != null) {
             return refused;
         }
         model.namespaces.createIfMissing(namespace);
-        for (AbsolutePath added : missing) {
-            add(namespace, added, added.equals(path) ? unique.value() : Value.NONE, actor);
-        }
+        missing.stream()
+                .filter(parent -> !parent.equals(path))
+                .forEach(parent -> add(namespace, parent, Value.NONE, actor));
+        ReferenceElement child = new ReferenceElement(
+                namespace,
+                path,
+                unique.value(),
+                1,
+                model.revision(),
+                model.revision(),
+                actor,
+                unique.ttlMillis(),
+                unique.ttlMillis() == 0 ? 0 : model.now + unique.ttlMillis(),
+                unique.ephemeral() ? request.session() : 0);
+        all.add(child);
+        model.event(child, Change.ADDED, Cause.REQUEST, actor, child.value(), null);
         return new Result.Registered(new Revision(model.revision), path);
     }
 

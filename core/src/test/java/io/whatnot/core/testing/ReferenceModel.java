@@ -33,6 +33,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -262,6 +263,9 @@ public final class ReferenceModel {
         if (command instanceof ElementCommand.Put put && put.condition().ifPresent() && level() < 2) {
             return refused(ErrorCode.UNSUPPORTED);
         }
+        if (registersPassingChild(command) && level() < 15) {
+            return refuseAbove();
+        }
         if (command instanceof LeaseCommand.Acquire acquire && acquire.isClaim() && level() < 4) {
             return refuseAbove();
         }
@@ -301,6 +305,16 @@ public final class ReferenceModel {
             return execute(session, admin);
         }
         throw new AssertionError(command);
+    }
+
+    private static boolean registersPassingChild(Command command) {
+        if (command instanceof Transaction transaction) {
+            return Stream.concat(transaction.then().stream(), transaction.otherwise().stream())
+                    .anyMatch(operation -> operation instanceof Transaction.Operation.Change change
+                            && registersPassingChild(change.command()));
+        }
+        return command instanceof ElementCommand.RegisterUnique unique
+                && (unique.ephemeral() || unique.ttlMillis() != 0);
     }
 
     /** For now, if nobody has settled the level since the memory was lost. */

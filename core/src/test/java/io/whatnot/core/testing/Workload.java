@@ -477,6 +477,8 @@ public final class Workload {
                 place.namespace,
                 hasRoom ? place.path : AbsolutePath.ROOT,
                 oneIn(3) ? Value.NONE : alphabet.value(limits.valueBytesMax()),
+                oneIn(4) ? alphabet.ttlMillis(ElementCommand.TTL_MILLIS_MAX) : 0,
+                oneIn(4),
                 place.lease);
     }
 

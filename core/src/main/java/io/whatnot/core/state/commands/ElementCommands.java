@@ -106,22 +106,19 @@ final class ElementCommands {
     }
 
     private static Result registerUnique(Step step, Request request, ElementCommand.RegisterUnique unique) {
-        State state = step.state;
-        String namespace = unique.namespace();
         AbsolutePath path = freeChild(step, unique);
-        Refused refused = refuseValue(state, path, unique.value());
-        Elements.Placed closest = state.elements.closest(namespace, path);
-        List<AbsolutePath> missing = Elements.missing(closest.path(), path);
-        if (refused == null) {
-            refused = refuseWrite(step, request, unique, path, closest, missing);
-        }
-        if (refused != null) {
-            return refused;
-        }
-        Namespaces.createIfMissing(step, namespace);
-        Actor actor = state.sessions.require(request.session()).actor();
-        missing.forEach(added -> add(step, actor, namespace, added, added.equals(path) ? unique.value() : Value.NONE));
-        return new Result.Registered(new Revision(step.revision()), path);
+        Result result = put(
+                step,
+                request,
+                new ElementCommand.Put(
+                        unique.namespace(),
+                        path,
+                        unique.value(),
+                        unique.ttlMillis(),
+                        unique.ephemeral(),
+                        ElementCommand.Condition.NONE,
+                        unique.lease()));
+        return result instanceof Result.Written written ? new Result.Registered(written.revision(), path) : result;
     }
 
     /** An unused child path. If a client guessed the revision and took the name, the next index is used. */
@@ -169,7 +166,7 @@ final class ElementCommands {
         Actor actor = state.sessions.require(request.session()).actor();
         for (AbsolutePath parent : missing) {
             if (parent.depth() < path.depth()) {
-                add(step, hasTemporaryParents(state, put) ? Actor.CLUSTER : actor, namespace, parent, Value.NONE);
+                add(step, hasTemporaryParents(state, put) ? Actor.CLUSTER : actor, namespace, parent);
             }
         }
         if (path.isRoot()) { // the root of a new namespace was created just above
@@ -288,11 +285,11 @@ final class ElementCommands {
 
     private static void addAll(Step step, Request request, String namespace, List<AbsolutePath> missing) {
         Actor actor = step.state.sessions.require(request.session()).actor();
-        missing.forEach(path -> add(step, actor, namespace, path, Value.NONE));
+        missing.forEach(path -> add(step, actor, namespace, path));
     }
 
-    private static void add(Step step, Actor actor, String namespace, AbsolutePath path, Value value) {
-        Element element = new Element(value, 1, step.revision(), step.revision(), actor, 0, 0, 0);
+    private static void add(Step step, Actor actor, String namespace, AbsolutePath path) {
+        Element element = new Element(Value.NONE, 1, step.revision(), step.revision(), actor, 0, 0, 0);
         step.state.elements.put(namespace, path, element);
         step.element(namespace, path, Change.ADDED, Cause.REQUEST, actor, element, null);
     }

@@ -11,10 +11,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.FeatureLevel;
 import io.whatnot.core.model.PathException;
 import io.whatnot.core.model.Request;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Target;
+import io.whatnot.core.model.Transaction;
 import io.whatnot.core.model.Value;
 import io.whatnot.core.state.Client;
 import io.whatnot.core.state.Limits;
@@ -43,6 +45,37 @@ class RegisteringUniqueTest {
         assertThat(machine.revisions())
                 .containsExactly(List.of("ADDED /a by ann", "ADDED /a/b by ann", "ADDED " + job.path() + " by ann"));
         assertThat(ann.get(job.path().toString()).orElseThrow().value()).isEqualTo(Value.NONE);
+    }
+
+    @Test
+    void aChildCanEndWithItsSessionOrItsTtlAndItsParentStays() {
+        ann.raiseLevel(FeatureLevel.FIFTEENTH);
+        String ephemeral = registered(ann.send(passing(0, true))).path().toString();
+        String timed = registered(ann.send(passing(500, false))).path().toString();
+
+        ann.close();
+        assertThat(bob.get(ephemeral)).isEmpty();
+        assertThat(bob.get(timed)).isPresent();
+
+        machine.pass(500);
+        assertThat(bob.get(timed)).isEmpty();
+        assertThat(bob.get("/members")).isPresent();
+    }
+
+    @Test
+    void suchAChildNeedsLevelFifteenAlsoInATransaction() {
+        ann.raiseLevel(FeatureLevel.FOURTEENTH);
+
+        for (ElementCommand child : List.of(passing(0, true), passing(500, false))) {
+            refused(ErrorCode.UNSUPPORTED, ann.send(child));
+            refused(ErrorCode.UNSUPPORTED, ann.transact(new Transaction.Operation.Change(child)));
+        }
+        assertThat(ann.get("/members")).isEmpty();
+    }
+
+    private static ElementCommand passing(long ttlMillis, boolean ephemeral) {
+        return new ElementCommand.RegisterUnique(
+                "n", AbsolutePath.parse("/members"), Value.NONE, ttlMillis, ephemeral, 0);
     }
 
     @Test

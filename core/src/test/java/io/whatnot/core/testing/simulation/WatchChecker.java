@@ -115,6 +115,7 @@ public final class WatchChecker implements Commit.Checker {
             case LOCKED, UNLOCKED, CLAIMED, RELEASED -> {
                 // locks keep nothing registered
             }
+            case GAP -> throw new AssertionError("a listener that takes states has got " + event);
         }
     }
 

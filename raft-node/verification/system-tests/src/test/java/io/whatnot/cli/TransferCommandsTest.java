@@ -235,9 +235,10 @@ final class TransferCommandsTest {
     }
 
     @Test
-    void versionZeroIsRefusedBecauseItWouldCheckNothing() throws Exception {
-        assertRefused(run("put", "--if-version", "0", "/of", "x"), "--if-version is 0", "--if-absent");
-        assertRefused(run("transact", file("then put --if-version 0 /of x", UTF_8)), "line 1: --if-version is 0");
+    void versionZeroOverwritesNothing() throws Exception {
+        assertThat(run("put", "--if-version", "0", "/of", "x").err).startsWith("CONDITION_FAILED: ");
+        assertThat(run("transact", file("then put --if-version 0 /of x", UTF_8)).err)
+                .startsWith("CONDITION_FAILED: ");
         assertThat(whatnot.namespace("default").get("/of").orElseThrow().value())
                 .isEqualTo(Value.of("default"));
     }
