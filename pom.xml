@@ -54,6 +54,7 @@
     <protobuf.oldest.version>4.28.3</protobuf.oldest.version>
     <grpc.oldest.version>1.80.0</grpc.oldest.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <spring.version>6.2.19</spring.version>
     <jspecify.version>1.0.1</jspecify.version>
     <snakeyaml.version>3.2</snakeyaml.version>
     <jackson.version>3.2.4</jackson.version>

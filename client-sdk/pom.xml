@@ -24,6 +24,8 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-common</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
+    <!-- If the application has it, leases last until its transactions have ended. -->
+    <dependency><groupId>org.springframework</groupId><artifactId>spring-tx</artifactId><version>${spring.version}</version><optional>true</optional></dependency>
 
     <!-- gRPC brings these in other versions. Named here, they reach users in the versions that are tested. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId><scope>runtime</scope></dependency>

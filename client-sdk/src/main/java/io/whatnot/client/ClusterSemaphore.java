@@ -14,6 +14,9 @@ import java.time.Duration;
  * <li>Permits that were acquired together return to the pool together, when all of them have been released.
  * <li>There is no deadlock detection, because any thread may release permits. If you acquire more permits than there are, and no
  * thread releases any, you wait until the time-out.
+ * <li>Permits that are released inside a transaction of Spring return to the pool when that has ended; meanwhile it can acquire the
+ * same number again. There, {@code acquire} throws {@link LockTimeoutException} after the {@linkplain LeaseRequest#waitTimeout default
+ * wait}.
  * <li>Permits can be <b>lost</b>, when the session ends, or an operator ends the claim. Other clients may then get them, and
  * {@link #release} throws an exception. If your code must know this earlier, use {@link SemaphorePool#claim}.
  * </ul>

@@ -8,7 +8,7 @@ package io.whatnot.client;
 public interface EventMultiplexer extends AutoCloseable {
     /** What happens when a subscriber's queue is full. The events of one revision always stay together. */
     enum WhenFull {
-        /** Drops the oldest events. {@link Subscriber#dropped} gets their number. */
+        /** Drops the oldest events. {@link Subscriber#dropped} gets their number; without that method, a gap precedes the next events. */
         DROP_OLDEST,
         /**
          * Keeps only the newest change of each element in the queue, from the beginning, and only the newest event of its locks

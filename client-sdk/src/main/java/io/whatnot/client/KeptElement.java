@@ -1,6 +1,7 @@
 package io.whatnot.client;
 
 import io.whatnot.core.model.Value;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * An ephemeral element that exists as long as this client runs. Created by {@link Namespace#keep}.
@@ -21,9 +22,25 @@ public interface KeptElement extends AutoCloseable {
     void value(Value value);
 
     /**
-     * Deletes the element, unless another client has changed it. Does not wait for the cluster; the client repeats a deletion that
-     * fails for a passing reason. A second call does nothing.
+     * Like {@link #value}. The future completes when the cluster has this value, or a later one. It fails if that put fails, although
+     * the client tries again, and with an {@link IllegalStateException} if the element is closed first.
+     */
+    default CompletableFuture<Void> valueAsync(Value value) {
+        throw Unimplemented.method(this, "KeptElement.valueAsync(Value)");
+    }
+
+    /**
+     * Deletes the element, unless a put has made it permanent, or an element of another client. Does not wait for the cluster; the
+     * client repeats a deletion that fails for a passing reason. A second call does nothing.
      */
     @Override
     void close();
+
+    /**
+     * Like {@link #close}. The future completes when the cluster no longer has this client's element. It fails if the deletion fails,
+     * although the client may repeat it; a later call then waits for the next attempt.
+     */
+    default CompletableFuture<Void> closeAsync() {
+        throw Unimplemented.method(this, "KeptElement.closeAsync()");
+    }
 }

@@ -85,12 +85,19 @@ public interface LeaseContext extends AutoCloseable {
      */
     <T extends @Nullable Object> T call(Callable<T> body) throws Exception;
 
-    /** Releases the lease. Completes when the cluster has confirmed it. A second call does nothing. */
+    /**
+     * Releases the lease. Completes when the cluster has confirmed it, or at once if the transaction in which it was taken still keeps
+     * it. A second call does nothing.
+     */
     CompletableFuture<Void> releaseAsync();
 
     /**
      * Releases the lease. Does nothing if it has ended. Waits until the cluster has confirmed it, but not longer than the lease
      * can last, and not at all in an interrupted thread. Never throws an exception.
+     *
+     * <p>If a blocking call has taken the lease inside a transaction of Spring, or if this thread has one now, the lease stays held until
+     * that has ended. If it is lost before, the commit rolls back and throws {@link LeaseLostException}. {@link
+     * Namespace#releasingEarly} turns both off.
      */
     @Override
     void close();

@@ -47,7 +47,10 @@ public interface LeaseRequest {
      */
     LeaseRequest ttl(Duration ttl);
 
-    /** The maximum time to wait: 0 to a day. Default: a day. */
+    /**
+     * The maximum time to wait: 0 to a day. Default: a day. Inside a transaction of Spring, a blocking call waits by default for the
+     * rest of that one's time-out, or else 30 s, because the cluster can't see a deadlock that passes through the database.
+     */
     LeaseRequest waitTimeout(Duration timeout);
 
     /** A text that waiting clients see: at most 256 characters. */
@@ -76,6 +79,10 @@ public interface LeaseRequest {
      * Acquires the lease if it is free, without waiting for other owners' work. It does wait until another client has given up an
      * idle {@linkplain #cached cached} lease, at most for the request time-out.
      *
+     * <p>A lease that this thread has got from {@link #acquire} or this method counts as another owner's, because the thread may have
+     * handed it on. So a request that does not wait enters it only inside its {@link LeaseContext#call}, or if it names its owner.
+     *
+     * @throws IllegalArgumentException if the request has a wait time-out other than 0
      * @throws WhatnotException if the cluster refused the request for another reason than a conflict, or did not answer
      * @throws InterruptedException if interrupted; the request is cancelled
      */

@@ -47,6 +47,15 @@ public interface Namespace {
     LeaseRequest leaseAll(Target... targets);
 
     /**
+     * This namespace, but its leases, locks and permits end when you release them, also inside a transaction of Spring. Their loss
+     * rolls nothing back, and {@link #runOnce} records a run at once. Use it for locks that protect nothing which the transaction
+     * writes. They exclude the other locks of the namespace as usual.
+     */
+    default Namespace releasingEarly() {
+        return this; // only the SDK's leases last until the end of a transaction
+    }
+
+    /**
      * The lock of an element, as a {@code java.util.concurrent.locks.Lock}. It belongs to the thread that locks it, and is held
      * until this thread unlocks it or the session ends. All objects of a client for one path are the same lock.
      *
@@ -59,6 +68,8 @@ public interface Namespace {
      * during a wait, the thread queues again in the next session.
      * <li>The methods that lock throw {@link DeadlockException} in a deadlock, and {@link WhatnotException} if the cluster refuses,
      * or can't be reached for the request time-out.
+     * <li>Inside a transaction of Spring, the lock lasts until that has ended, and {@code lock} throws {@link LockTimeoutException}
+     * after the {@linkplain LeaseRequest#waitTimeout default wait}.
      * <li>{@code unlock} throws {@link IllegalMonitorStateException} in a thread that has not locked. Conditions are not supported.
      * </ul>
      */
@@ -170,7 +181,8 @@ public interface Namespace {
      * the time of the last run. Jobs with this time or an earlier time do not run again.
      *
      * <p>"Once" means one successful run: if a process dies after the job and before the cluster has recorded it, the job runs
-     * again. The job is interrupted if its lease is lost, like in {@link LeaseContext#call}.
+     * again. The job is interrupted if its lease is lost, like in {@link LeaseContext#call}. Inside a transaction of Spring, a run
+     * counts only when that has committed, and the other callers wait until then.
      *
      * @param due the scheduled time, which must be the same in all processes; not the current time. It may be up to a year ahead
      *     of this machine's clock; the job runs at once
@@ -197,16 +209,19 @@ public interface Namespace {
     /** Registers an element and its missing parents. */
     Revision register(String path) throws InterruptedException;
 
-    /** Registers an element and its missing parents. */
+    /** Registers an element and its missing parents. The only options are the lease and the owner; for others, put {@link Value#NONE}. */
     CompletableFuture<Revision> registerAsync(String path, Put how);
 
     /** Registers a child with a unique name, and all missing parents. Later names sort after earlier ones. */
     PathElement registerUnique(String parent) throws InterruptedException;
 
-    /** Registers a child with a unique name and a value. Of the options in {@code how}, only the owner and the lease are used. */
+    /**
+     * Registers a child with a unique name and a value. The child can be ephemeral or have a ttl, while its parents stay. That needs
+     * feature level 15, else UNSUPPORTED.
+     */
     PathElement registerUnique(String parent, Value value, Put how) throws InterruptedException;
 
-    /** Registers a child with a unique name and a value. Of the options in {@code how}, only the owner and the lease are used. */
+    /** Like {@link #registerUnique(String, Value, Put)}, without blocking. */
     CompletableFuture<PathElement> registerUniqueAsync(String parent, Value value, Put how);
 
     /** Writes the value of an element. Registers the element and its missing parents if necessary. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param kind the kind of operation
  * @param path the path
  * @param value the value to write; null if the operation writes none
- * @param how the condition, the lease and the ttl, where the operation supports them
+ * @param how the options; {@link Put} says which ones each operation takes
  */
 public record Op(Kind kind, AbsolutePath path, @Nullable Value value, Put how) {
     /** The kinds of operations. */
@@ -34,6 +34,12 @@ public record Op(Kind kind, AbsolutePath path, @Nullable Value value, Put how) {
     public Op {
         if (how.owner() != null) {
             throw new IllegalArgumentException("an operation can't have an owner; set the owner of the transaction");
+        }
+        if (value != null && kind != Kind.PUT && kind != Kind.REGISTER_UNIQUE) {
+            throw new IllegalArgumentException(kind + " of " + path + " has a value, but writes none; pass null");
+        }
+        if (kind == Kind.GET && !how.equals(Put.with())) {
+            throw new IllegalArgumentException("GET of " + path + " has options, but takes none; pass Put.with()");
         }
     }
 
@@ -61,7 +67,7 @@ public record Op(Kind kind, AbsolutePath path, @Nullable Value value, Put how) {
         return register(path, Put.with());
     }
 
-    /** Registers an element and its missing parents: {@link Result.Done}. Of the options in {@code how}, only the lease is used. */
+    /** Registers an element and its missing parents: {@link Result.Done}. The only option is the lease. */
     public static Op register(String path, Put how) {
         return new Op(Kind.REGISTER, path, null, how);
     }
@@ -71,10 +77,7 @@ public record Op(Kind kind, AbsolutePath path, @Nullable Value value, Put how) {
         return registerUnique(parent, value, Put.with());
     }
 
-    /**
-     * Registers a child with a unique name, which is in {@link Result.Registered}. Of the options in {@code how}, only the lease
-     * is used.
-     */
+    /** Registers a child with a unique name, which is in {@link Result.Registered}. It can be ephemeral, or have a ttl. */
     public static Op registerUnique(String parent, Value value, Put how) {
         return new Op(Kind.REGISTER_UNIQUE, parent, value, how);
     }

@@ -63,7 +63,7 @@ public record PathElement(Namespace namespace, AbsolutePath path) {
         return namespace.registerUnique(path.toString());
     }
 
-    /** Registers a child with a unique name and a value. Of the options in {@code how}, only the owner and the lease are used. */
+    /** Registers a child with a unique name and a value. It can be ephemeral, or have a ttl. */
     public PathElement registerUnique(Value value, Put how) throws InterruptedException {
         return namespace.registerUnique(path.toString(), value, how);
     }

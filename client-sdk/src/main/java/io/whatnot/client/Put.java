@@ -6,14 +6,28 @@ import io.whatnot.core.model.Revision;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Options for a change of an element: the lease, the owner, conditions and the ttl. Immutable; each method returns new options. */
+/**
+ * Options for a change of an element: the lease, the owner, conditions and the ttl. Immutable; each method returns new options.
+ *
+ * <p>Conditions add up: the element must meet all of them. One that contradicts an earlier one causes an {@link
+ * IllegalArgumentException}, and so does a call that gets an option which it can't obey.
+ *
+ * <table>
+ * <caption>The options of each call, besides the lease and the owner</caption>
+ * <tr><th>put<td>all
+ * <tr><th>delete<td>the conditions, unless they ask for an absent element
+ * <tr><th>registerUnique<td>the ttl and {@code ephemeral}; it always meets a condition that asks for an absent element
+ * <tr><th>register<td>none
+ * </table>
+ */
 public final class Put {
-    private static final Put PLAIN = new Put(null, null, null, Condition.NONE, Duration.ZERO, false);
+    private static final Put PLAIN = new Put(null, null, null, Condition.NONE, false, Duration.ZERO, false);
 
     private final @Nullable LeaseContext lease;
     private final @Nullable LeaseId leaseId;
     private final @Nullable String owner;
     private final Condition condition;
+    private final boolean comparesWithZero;
     private final Duration ttl;
     private final boolean ephemeral;
 
@@ -22,12 +36,14 @@ public final class Put {
             @Nullable LeaseId leaseId,
             @Nullable String owner,
             Condition condition,
+            boolean comparesWithZero,
             Duration ttl,
             boolean ephemeral) {
         this.lease = lease;
         this.leaseId = leaseId;
         this.owner = owner;
         this.condition = condition;
+        this.comparesWithZero = comparesWithZero;
         this.ttl = ttl;
         this.ephemeral = ephemeral;
     }
@@ -39,7 +55,7 @@ public final class Put {
 
     /** Makes the change under this lease: LEASE_LOST or STALE_TOKEN if it has ended, STALE_TOKEN if it does not cover the element. */
     public Put lease(LeaseContext lease) {
-        return new Put(lease, lease.id(), owner, condition, ttl, ephemeral);
+        return under(lease, lease.id());
     }
 
     /**
@@ -48,17 +64,25 @@ public final class Put {
      * client checks those: see docs/applications/caching.md#cached-leases.
      */
     public Put lease(LeaseId id) {
-        return new Put(null, id, owner, condition, ttl, ephemeral);
+        return under(null, id);
+    }
+
+    private Put under(@Nullable LeaseContext named, LeaseId id) {
+        if (leaseId != null && !leaseId.equals(id)) {
+            throw new IllegalArgumentException("the options name the leases " + leaseId + " and " + id
+                    + ", but a change can name only one; check the other with Compare.held in a transaction");
+        }
+        return new Put(named, id, owner, condition, comparesWithZero, ttl, ephemeral);
     }
 
     /** Sets the owner of the change. It may write where this owner holds a lock. */
     public Put owner(String owner) {
-        return new Put(lease, leaseId, owner, condition, ttl, ephemeral);
+        return new Put(lease, leaseId, owner, condition, comparesWithZero, ttl, ephemeral);
     }
 
     /** Only if the element does not exist, else ELEMENT_EXISTS. */
     public Put ifAbsent() {
-        return new Put(lease, leaseId, owner, new Condition(true, 0, 0), ttl, ephemeral);
+        return and(new Condition(true, 0, 0), false);
     }
 
     /**
@@ -66,17 +90,38 @@ public final class Put {
      * was created by older nodes may have a lower level.
      */
     public Put ifPresent() {
-        return new Put(lease, leaseId, owner, Condition.PRESENT, ttl, ephemeral);
+        return and(Condition.PRESENT, false);
     }
 
-    /** Only if the element has this version, else CONDITION_FAILED. Versions begin at 1, and 0 checks nothing: see {@link #ifAbsent}. */
+    /** Only if the element has this version, else CONDITION_FAILED. Versions begin at 1, and 0 means that it does not exist. */
     public Put ifVersion(long version) {
-        return new Put(lease, leaseId, owner, new Condition(false, version, 0), ttl, ephemeral);
+        return and(new Condition(version == 0, version, 0), version == 0);
     }
 
-    /** Only if the element's last change was at this revision, else CONDITION_FAILED. */
+    /**
+     * Only if the element's last change was at this revision, else CONDITION_FAILED. {@link Revision#NONE} means that it does not
+     * exist.
+     */
     public Put ifModRevision(Revision revision) {
-        return new Put(lease, leaseId, owner, new Condition(false, 0, revision.value()), ttl, ephemeral);
+        boolean isZero = revision.value() == 0;
+        return and(new Condition(isZero, 0, revision.value()), isZero);
+    }
+
+    private Put and(Condition more, boolean isZero) {
+        Condition both = new Condition(
+                condition.ifAbsent() || more.ifAbsent(),
+                one("versions", condition.ifVersion(), more.ifVersion()),
+                one("revisions", condition.ifModRevision(), more.ifModRevision()),
+                condition.ifPresent() || more.ifPresent());
+        return new Put(lease, leaseId, owner, both, comparesWithZero || isZero, ttl, ephemeral);
+    }
+
+    private static long one(String what, long earlier, long later) {
+        if (earlier != 0 && later != 0 && earlier != later) {
+            throw new IllegalArgumentException("conditions add up, and no element has both " + what + " " + earlier
+                    + " and " + later + "; begin each attempt with Put.with()");
+        }
+        return later == 0 ? earlier : later;
     }
 
     /**
@@ -89,12 +134,12 @@ public final class Put {
                     "the ttl of an element is 0, but must be from 100 ms to ten years; for an element that"
                             + " does not expire, remove ttl");
         }
-        return new Put(lease, leaseId, owner, condition, ttl, ephemeral);
+        return new Put(lease, leaseId, owner, condition, comparesWithZero, ttl, ephemeral);
     }
 
     /** The cluster deletes the element when this client's session ends. Such an element can't have children. */
     public Put ephemeral() {
-        return new Put(lease, leaseId, owner, condition, ttl, true);
+        return new Put(lease, leaseId, owner, condition, comparesWithZero, ttl, true);
     }
 
     /** See {@link #lease(LeaseContext)}; null if none was named. */
@@ -112,9 +157,14 @@ public final class Put {
         return owner;
     }
 
-    /** The condition. */
+    /** All conditions together. */
     public Condition condition() {
         return condition;
+    }
+
+    /** Whether a condition has the version or revision 0. An element that exists then causes CONDITION_FAILED. */
+    public boolean comparesWithZero() {
+        return comparesWithZero;
     }
 
     /** See {@link #ttl(Duration)}; zero for none. */

@@ -1,5 +1,6 @@
 package io.whatnot.client;
 
+import io.whatnot.core.model.Change;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.WatchEvent;
@@ -8,6 +9,9 @@ import java.util.List;
 /**
  * Receives the events of a watch, one call at a time and in order, on a thread of the SDK. It may block: this delays only this
  * watch. Its exceptions are logged, and the watch continues.
+ *
+ * <p>A watch can miss events. A listener that implements neither {@link #resynced} nor {@link #initialState}, such as a lambda, then
+ * gets an event with the change {@link Change#GAP}, and the later events as usual.
  */
 public interface WatchListener {
     /**
@@ -22,7 +26,8 @@ public interface WatchListener {
     /**
      * All matching events of one revision.
      *
-     * @param at the revision, which is higher than that of the last state and of all events since
+     * @param at the revision, which is higher than that of the last state and of all events since; only a gap that ends in a new
+     *     cluster can have a lower one
      * @param events the events, in order
      */
     void events(Revision at, List<WatchEvent> events);

@@ -63,7 +63,7 @@ final class ArchitectureTest {
             Map.entry("session", List.of("connection", "callback", "base")),
             Map.entry("lease", List.of("session", "connection", "callback", "base")),
             Map.entry("watch", List.of("connection", "callback", "base")),
-            Map.entry("recipe", List.of("watch", "callback", "base")),
+            Map.entry("recipe", List.of("lease", "watch", "callback", "base")),
             Map.entry("coherence", List.of("recipe", "lease", "watch", "session", "connection", "base")),
             Map.entry("backup", List.of("session", "base")),
             Map.entry("embedded", List.of("peers", "wire", "base")));
@@ -209,6 +209,18 @@ final class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.grpc..", "io.netty..", "com.google.common..")
+                .check(SDK);
+    }
+
+    /** Spring is optional. Even reflection on a class would fail if one of its members named a type of Spring. */
+    @Test
+    void oneClassKnowsSpring() {
+        noClasses()
+                .that()
+                .haveNameNotMatching(".*\\.SpringTransactions(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.springframework..")
                 .check(SDK);
     }
 

@@ -24,6 +24,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(60)
 final class EventMultiplexerTest {
@@ -124,6 +126,24 @@ final class EventMultiplexerTest {
 
         late.assertTold("state a=1", "state b=2", "state", "a=3", "b=DELETED");
         first.assertTold("a=3", "b=DELETED");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DROP_OLDEST", "KEEP_NEWEST"})
+    void aSlowLambdaGetsAGapAsAnEventAndThenTheLaterEvents(WhenFull whenFull) throws Exception {
+        Reader slow = new Reader(0);
+        assertThat(events.subscribe(2, whenFull, slow::events).started()).succeedsWithin(SOON);
+        Reader quick = subscribe(100, WhenFull.END, 100);
+        for (int i = 0; i < 20; i++) {
+            put("p" + i, i);
+        }
+        quick.awaitTold("p19=19");
+
+        slow.pace.release(100);
+
+        await().atMost(SOON).until(() -> slow.told.stream().anyMatch(line -> line.startsWith("routes=GAP")));
+        put("later", 1);
+        await().atMost(SOON).until(() -> slow.told.stream().anyMatch(line -> line.endsWith("later=1")));
     }
 
     @Test

@@ -78,6 +78,60 @@ final class KeptElementTest {
     }
 
     @Test
+    void itIsDeletedAlsoAfterAnotherEphemeralPutOfItsClient() throws Exception {
+        KeptElement kept = ns.keep(PATH, Value.of("a"));
+        ns.put(PATH, Value.of("b"), Put.with().ephemeral());
+
+        kept.closeAsync().get();
+
+        assertThat(ns.exists(PATH)).isFalse();
+    }
+
+    @Test
+    void itConfirmsEachValueAndItsEnd() throws Exception {
+        for (int i = 0; i < 100; i++) {
+            KeptElement kept = ns.keep(PATH, Value.of("a"));
+            kept.value(Value.of("overtaken"));
+
+            kept.valueAsync(Value.of("b" + i)).get();
+            assertThat(ns.get(PATH).orElseThrow().value().text()).isEqualTo("b" + i);
+
+            kept.value(Value.of("under way"));
+            kept.closeAsync().get();
+            assertThat(ns.exists(PATH)).isFalse();
+            kept.closeAsync().get();
+            assertThatThrownBy(kept.valueAsync(Value.of("late"))::get).hasCauseInstanceOf(IllegalStateException.class);
+        }
+    }
+
+    @Test
+    void aConfirmationFailsWithItsAttemptWhileTheClientTriesAgain() throws Exception {
+        KeptElement kept = ns.keep(PATH, Value.of("a"));
+        try (LeaseContext lease = ns.lease(PATH).acquire()) {
+            assertThatThrownBy(kept.valueAsync(Value.of("b"))::get).hasMessageContaining("LOCKED");
+            assertThat(lease.isHeld()).isTrue();
+        }
+        awaitText("b");
+
+        try (LeaseContext lease = ns.lease(PATH).acquire()) {
+            assertThatThrownBy(kept.closeAsync()::get).hasMessageContaining("LOCKED");
+            assertThat(lease.isHeld()).isTrue();
+        }
+        await().atMost(Duration.ofSeconds(20)).until(() -> !ns.exists(PATH));
+    }
+
+    @Test
+    void noConfirmationWaitsForAClosedClient() throws Exception {
+        KeptElement kept = ns.keep(PATH, Value.of("a"));
+        whatnot.close();
+
+        for (int i = 0; i < 3; i++) {
+            assertThatThrownBy(kept.valueAsync(Value.of("b"))::get).hasCauseInstanceOf(ClientClosedException.class);
+        }
+        assertThatThrownBy(kept.closeAsync()::get).hasCauseInstanceOf(ClientClosedException.class);
+    }
+
+    @Test
     void whatCannotBePutIsNotKept() throws Exception {
         ns.put(PATH + "/child", Value.of("x"));
         assertThatThrownBy(() -> ns.keep(PATH, Value.of("a")))

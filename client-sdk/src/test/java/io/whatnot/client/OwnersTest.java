@@ -1,6 +1,7 @@
 package io.whatnot.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whatnot.core.model.Value;
 import java.time.Duration;
@@ -11,6 +12,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** For whom a client asks: whose locks are in whose way. */
 @Timeout(60)
@@ -30,9 +33,48 @@ final class OwnersTest {
     @Test
     void whatAThreadAsksForByBlockingCallsIsForOneOwner() throws Exception {
         LeaseContext first = ns.lease("/a").acquire();
-        assertThat(ns.lease("/a").tryAcquire()).isPresent();
+        assertThat(ns.lease("/a").acquire().token()).isEqualTo(first.token());
         assertThat(ns.put("/a", Value.of("x")).version()).isEqualTo(1);
         assertThat(first.isHeld()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTryDoesNotEnterALeaseThatItsThreadMayHaveHandedOn(boolean isCached) throws Exception {
+        LeaseRequest request =
+                isCached ? ns.lease("/a").prefix().cached() : ns.lease("/a").prefix();
+        LeaseContext handed = request.tryAcquire().orElseThrow();
+
+        assertThat(request.tryAcquire()).isEmpty();
+        assertThat(ns.lock("/a/b").tryLock()).isFalse();
+        assertThatThrownBy(() -> request.waitTimeout(NOT_AT_ALL).call(lease -> "entered"))
+                .hasMessageContaining("may have handed it");
+        assertThat(ns.lease("/b").tryAcquire()).isPresent();
+        assertThat(whatnot.namespace("other").lease("/a").tryAcquire()).isPresent();
+
+        anotherThread.submit(handed::close).get();
+        assertThat(request.tryAcquire()).isPresent();
+    }
+
+    @Test
+    void aTryEntersALeaseWithinWhichItCertainlyRuns() throws Exception {
+        assertThat(ns.lease("/a").call(outer -> ns.lease("/a").tryAcquire()).isPresent())
+                .isTrue();
+        assertThat(ns.lease("/b").acquire().call(() -> ns.lock("/b").tryLock())).isTrue();
+        assertThat(ns.lease("/b").tryAcquire())
+                .as("but no longer after that call")
+                .isEmpty();
+        ns.lock("/c").lock();
+        assertThat(ns.lease("/c").tryAcquire()).isPresent();
+        ns.lease("/d").owner("job 7").acquire();
+        assertThat(ns.lease("/d").owner("job 7").tryAcquire()).isPresent();
+    }
+
+    @Test
+    void aTryRefusesAWaitTime() {
+        assertThatThrownBy(ns.lease("/a").waitTimeout(Duration.ofSeconds(1))::tryAcquire)
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("call acquire()");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whatnot.client.EventMultiplexer.Subscriber;
 import io.whatnot.client.EventMultiplexer.WhenFull;
 import io.whatnot.client.internal.Simulated;
+import io.whatnot.core.model.Change;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Revision;
@@ -103,6 +104,24 @@ final class WatchRecoveryTest {
     }
 
     // ---- a new cluster
+
+    @Test
+    void aLambdaGetsAGapAsAnEventAndThenTheLaterEvents() {
+        List<String> lines = new ArrayList<>();
+        ns.watch("/a")
+                .changes(Change.values())
+                .after(new Revision(50))
+                .start((at, events) ->
+                        events.forEach(event -> lines.add(event.change() + " " + event.path() + " " + at)));
+
+        createClusterAnew();
+        SubtreeCacheTest.state(served(), 7, "/a/new");
+        served().events(8, "/a");
+        steps.runAll();
+
+        assertThat(lines).containsExactly("GAP /a 7", "EDITED /a 8");
+        assertThat(problem()).isEmpty();
+    }
 
     @Test
     void aWatchReadsTheStateOfANewClusterAlthoughItsRevisionsAreLower() {

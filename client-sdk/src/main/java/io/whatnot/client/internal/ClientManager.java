@@ -24,6 +24,7 @@ import io.whatnot.client.internal.connection.WaitsReader;
 import io.whatnot.client.internal.embedded.OwnNode;
 import io.whatnot.client.internal.lease.Holdings;
 import io.whatnot.client.internal.lease.LeaseKeeper;
+import io.whatnot.client.internal.lease.LeaseSource;
 import io.whatnot.client.internal.recipe.RecipeContext;
 import io.whatnot.client.internal.session.ClientSession;
 import io.whatnot.client.internal.session.Requests;
@@ -149,14 +150,13 @@ public final class ClientManager implements NamespaceManager {
         new NamespaceCommand.Create(name); // validates the name by the cluster's rules
         return new ClientNamespace(
                 requests,
-                leases,
+                new LeaseSource(leases, name, false),
                 holdings,
                 watches,
                 recipes,
                 new WaitsReader(context, wire, view, keeper.sender()),
                 new Saving(this, requests, wire),
-                caches,
-                name);
+                caches);
     }
 
     @Override

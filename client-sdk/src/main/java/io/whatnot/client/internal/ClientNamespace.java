@@ -8,6 +8,7 @@ import io.whatnot.client.KeptElement;
 import io.whatnot.client.Leadership;
 import io.whatnot.client.LeaseRequest;
 import io.whatnot.client.Namespace;
+import io.whatnot.client.Op;
 import io.whatnot.client.PathElement;
 import io.whatnot.client.Prune;
 import io.whatnot.client.Put;
@@ -30,9 +31,9 @@ import io.whatnot.client.internal.connection.WaitsReader;
 import io.whatnot.client.internal.lease.ClientLeaseRequest;
 import io.whatnot.client.internal.lease.ClientPool;
 import io.whatnot.client.internal.lease.Holdings;
-import io.whatnot.client.internal.lease.LeaseKeeper;
 import io.whatnot.client.internal.lease.LeaseLock;
 import io.whatnot.client.internal.lease.LeaseReadWriteLock;
+import io.whatnot.client.internal.lease.LeaseSource;
 import io.whatnot.client.internal.lease.PoolSemaphore;
 import io.whatnot.client.internal.recipe.CountingLatch;
 import io.whatnot.client.internal.recipe.Election;
@@ -71,13 +72,12 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.LongFunction;
 
 /** The client's implementation of a namespace. */
 final class ClientNamespace implements Namespace, CacheClient.Owner {
     private final ClientContext context;
     private final Requests requests;
-    private final LeaseKeeper leases;
+    private final LeaseSource leases;
     private final Holdings holdings;
     private final WatchStream watches;
     private final RecipeContext recipes;
@@ -89,14 +89,13 @@ final class ClientNamespace implements Namespace, CacheClient.Owner {
 
     ClientNamespace(
             Requests requests,
-            LeaseKeeper leases,
+            LeaseSource leases,
             Holdings holdings,
             WatchStream watches,
             RecipeContext recipes,
             WaitsReader history,
             Saving saving,
-            CacheClient caches,
-            String name) {
+            CacheClient caches) {
         this.context = requests.context();
         this.requests = requests;
         this.leases = leases;
@@ -106,8 +105,8 @@ final class ClientNamespace implements Namespace, CacheClient.Owner {
         this.history = history;
         this.saving = saving;
         this.caches = caches;
+        this.name = leases.namespace();
         this.listings = new Listings(requests, name);
-        this.name = name;
     }
 
     @Override
@@ -133,13 +132,19 @@ final class ClientNamespace implements Namespace, CacheClient.Owner {
     // ---- locks
 
     @Override
+    public Namespace releasingEarly() {
+        LeaseSource early = new LeaseSource(leases.keeper(), name, true);
+        return new ClientNamespace(requests, early, holdings, watches, recipes, history, saving, caches);
+    }
+
+    @Override
     public ClientLeaseRequest lease(String path) {
         return leaseAll(Target.element(path));
     }
 
     @Override
     public ClientLeaseRequest leaseAll(Target... targets) {
-        return new ClientLeaseRequest(leases, name, List.of(targets));
+        return new ClientLeaseRequest(leases, List.of(targets));
     }
 
     @Override
@@ -184,7 +189,7 @@ final class ClientNamespace implements Namespace, CacheClient.Owner {
 
     @Override
     public ClientPool pool(String path) {
-        return new ClientPool(requests, leases, name, AbsolutePath.parse(path));
+        return new ClientPool(requests, leases, AbsolutePath.parse(path));
     }
 
     @Override
@@ -230,7 +235,7 @@ final class ClientNamespace implements Namespace, CacheClient.Owner {
 
     @Override
     public boolean runOnce(String path, Instant due, LeaseRequest.LeaseTask job) throws Exception {
-        return new RunOnce(recipes, this, AbsolutePath.parse(path)).run(due, job);
+        return new RunOnce(recipes, this, AbsolutePath.parse(path)).run(due, job, leases.transaction());
     }
 
     @Override
@@ -271,18 +276,12 @@ final class ClientNamespace implements Namespace, CacheClient.Owner {
     }
 
     private CompletableFuture<PathElement> sendRegisterUnique(String parent, Value value, Put how) {
-        return change(
-                        lease -> new ElementCommand.RegisterUnique(name, AbsolutePath.parse(parent), value, lease),
-                        how,
-                        Result.Registered.class)
+        return change(Op.Kind.REGISTER_UNIQUE, parent, value, how, Result.Registered.class)
                 .thenApply(registered -> element(registered.path()));
     }
 
     private CompletableFuture<Revision> sendRegister(String path, Put how) {
-        return change(
-                        lease -> new ElementCommand.Register(name, AbsolutePath.parse(path), lease),
-                        how,
-                        Result.Done.class)
+        return change(Op.Kind.REGISTER, path, Value.NONE, how, Result.Done.class)
                 .thenApply(Result.Done::revision);
     }
 
@@ -302,17 +301,8 @@ final class ClientNamespace implements Namespace, CacheClient.Owner {
     }
 
     private CompletableFuture<Result.Written> sendPut(String path, Value value, Put how) {
-        return change(
-                lease -> new ElementCommand.Put(
-                        name,
-                        AbsolutePath.parse(path),
-                        value,
-                        Durations.millis(how.ttl()),
-                        how.isEphemeral(),
-                        how.condition(),
-                        lease),
-                how,
-                Result.Written.class);
+        CompletableFuture<Result.Written> answer = change(Op.Kind.PUT, path, value, how, Result.Written.class);
+        return how.comparesWithZero() ? Changes.comparingWithZero(answer) : answer;
     }
 
     @Override
@@ -400,9 +390,7 @@ final class ClientNamespace implements Namespace, CacheClient.Owner {
 
     private CompletableFuture<Result.Deleted> sendDelete(String path, boolean recursive, Put how) {
         return change(
-                lease -> new ElementCommand.Delete(name, AbsolutePath.parse(path), recursive, how.condition(), lease),
-                how,
-                Result.Deleted.class);
+                recursive ? Op.Kind.DELETE_RECURSIVE : Op.Kind.DELETE, path, Value.NONE, how, Result.Deleted.class);
     }
 
     @Override
@@ -517,7 +505,7 @@ final class ClientNamespace implements Namespace, CacheClient.Owner {
 
     @Override
     public CompletableFuture<KeptElement> keepAsync(String path, Value value) {
-        return PutAgain.start(context, this, path, value);
+        return PutAgain.start(context, this, path, value, requests::session);
     }
 
     // ---- watches
@@ -544,11 +532,13 @@ final class ClientNamespace implements Namespace, CacheClient.Owner {
         return how.owner() == null ? how.owner(Owners.ofThread()) : how;
     }
 
-    /** @param command makes the change from the number of its lease */
     private <R extends Result> CompletableFuture<R> change(
-            LongFunction<ElementCommand> command, Put how, Class<R> type) {
+            Op.Kind kind, String path, Value value, Put how, Class<R> type) {
         String owner = how.owner() == null ? Owners.FRESH : Owners.checked(how.owner());
-        return requests.commandUnder(owner, named -> command.apply(named.number(how)), type);
+        return requests.commandUnder(
+                owner,
+                named -> Changes.command(kind, name, AbsolutePath.parse(path), value, how, named.number(how)),
+                type);
     }
 
     @Override

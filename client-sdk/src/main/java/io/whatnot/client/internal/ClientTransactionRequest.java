@@ -1,14 +1,11 @@
 package io.whatnot.client.internal;
 
 import io.whatnot.client.Op;
-import io.whatnot.client.Put;
 import io.whatnot.client.TransactionRequest;
-import io.whatnot.client.internal.base.Durations;
 import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.base.Owners;
 import io.whatnot.client.internal.session.NamedLeases;
 import io.whatnot.client.internal.session.Requests;
-import io.whatnot.core.model.ElementCommand;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Transaction;
 import io.whatnot.core.model.Transaction.Operation;
@@ -17,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a transaction and sends it on commit. */
@@ -68,7 +66,7 @@ final class ClientTransactionRequest implements TransactionRequest {
     }
 
     private CompletableFuture<Result.Transacted> send(String label) {
-        return requests.commandUnder(
+        CompletableFuture<Result.Transacted> answer = requests.commandUnder(
                 label,
                 leases -> new Transaction(
                         namespace,
@@ -80,30 +78,19 @@ final class ClientTransactionRequest implements TransactionRequest {
                                 .map(op -> operation(namespace, op, leases))
                                 .toList()),
                 Result.Transacted.class);
+        return Stream.concat(then.stream(), otherwise.stream())
+                        .anyMatch(op -> op.how().comparesWithZero())
+                ? Changes.comparingWithZero(answer)
+                : answer;
     }
 
     /** Converts an operation to the form that is sent to the cluster. */
     static Operation operation(String namespace, Op op, NamedLeases leases) {
+        if (op.kind() == Op.Kind.GET) {
+            return new Operation.Get(op.path());
+        }
         Value value = Objects.requireNonNullElse(op.value(), Value.NONE);
-        Put how = op.how();
-        long lease = leases.number(how);
-        return switch (op.kind()) {
-            case GET -> new Operation.Get(op.path());
-            case PUT ->
-                new Operation.Change(new ElementCommand.Put(
-                        namespace,
-                        op.path(),
-                        value,
-                        Durations.millis(how.ttl()),
-                        how.isEphemeral(),
-                        how.condition(),
-                        lease));
-            case REGISTER -> new Operation.Change(new ElementCommand.Register(namespace, op.path(), lease));
-            case REGISTER_UNIQUE ->
-                new Operation.Change(new ElementCommand.RegisterUnique(namespace, op.path(), value, lease));
-            case DELETE, DELETE_RECURSIVE ->
-                new Operation.Change(new ElementCommand.Delete(
-                        namespace, op.path(), op.kind() == Op.Kind.DELETE_RECURSIVE, how.condition(), lease));
-        };
+        return new Operation.Change(
+                Changes.command(op.kind(), namespace, op.path(), value, op.how(), leases.number(op.how())));
     }
 }

@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,15 +29,6 @@ import picocli.CommandLine.Parameters;
 /** Commands about elements. */
 public final class ElementCommands {
     private ElementCommands() {}
-
-    /** The value of --if-version. The SDK takes 0 as no condition, so a put would overwrite any element. */
-    static long checkedVersion(long version) {
-        if (version < 1) {
-            throw new IllegalArgumentException("--if-version is " + version
-                    + ", but versions begin at 1; use --if-absent for an element that must not exist");
-        }
-        return version;
-    }
 
     /** Shows a value. */
     @Command(
@@ -119,34 +109,24 @@ public final class ElementCommands {
                 description = "Delete the element after this time, unless it is put again; for example 500ms or 5d.")
         private Optional<Duration> ttl = Optional.empty();
 
-        @ArgGroup
-        private Condition condition = new Condition();
+        @Option(names = "--if-absent", description = "Only if the element does not exist.")
+        private boolean ifAbsent;
 
-        /** At most one of them. */
-        static final class Condition {
-            @Option(names = "--if-absent", description = "Only if the element does not exist.")
-            private boolean ifAbsent;
+        @Option(names = "--if-present", description = "Only if the element exists.")
+        private boolean ifPresent;
 
-            @Option(names = "--if-present", description = "Only if the element exists.")
-            private boolean ifPresent;
-
-            @Option(names = "--if-version", description = "Only if the element has this version.")
-            private Optional<Long> ifVersion = Optional.empty();
-        }
+        @Option(
+                names = "--if-version",
+                description = "Only if the element has this version; 0 means that it does not exist.")
+        private Optional<Long> ifVersion = Optional.empty();
 
         @Override
         public int run(Namespace namespace, PrintWriter out) throws InterruptedException, IOException {
             io.whatnot.client.Put how = io.whatnot.client.Put.with();
-            if (ttl.isPresent()) {
-                how = how.ttl(ttl.get());
-            }
-            if (condition.ifAbsent) {
-                how = how.ifAbsent();
-            } else if (condition.ifPresent) {
-                how = how.ifPresent();
-            } else if (condition.ifVersion.isPresent()) {
-                how = how.ifVersion(checkedVersion(condition.ifVersion.get()));
-            }
+            how = ttl.map(how::ttl).orElse(how);
+            how = ifAbsent ? how.ifAbsent() : how;
+            how = ifPresent ? how.ifPresent() : how;
+            how = ifVersion.map(how::ifVersion).orElse(how);
             Result.Written written = namespace.put(path, value(), how);
             if (!isShownAsJson(written)) {
                 out.println("version " + written.version() + " at revision " + written.revision());
@@ -187,14 +167,29 @@ public final class ElementCommands {
                 description = "Register a child of PATH with a unique name. Later names sort after earlier ones.")
         private boolean unique;
 
+        @Option(
+                names = "--ttl",
+                converter = Seconds.class,
+                paramLabel = "DURATION",
+                description = "With --unique: delete the child after this time.")
+        private Optional<Duration> ttl = Optional.empty();
+
         @Override
         public int run(Namespace namespace, PrintWriter out) throws InterruptedException {
             if (unique) {
-                String registered = namespace.registerUnique(path).path().toString();
+                io.whatnot.client.Put how = io.whatnot.client.Put.with();
+                String registered = namespace
+                        .registerUnique(path, Value.NONE, ttl.map(how::ttl).orElse(how))
+                        .path()
+                        .toString();
                 if (!isShownAsJson(Map.of("path", registered))) {
                     out.println(registered);
                 }
                 return 0;
+            }
+            if (ttl.isPresent()) {
+                throw new IllegalArgumentException(
+                        "--ttl needs --unique; to let " + path + " itself expire, use put --ttl");
             }
             Revision revision = namespace.register(path);
             if (!isShownAsJson(Map.of("revision", revision))) {

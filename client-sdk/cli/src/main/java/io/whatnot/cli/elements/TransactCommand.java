@@ -27,8 +27,8 @@ import picocli.CommandLine.Parameters;
             "  then OPERATION",
             "  else OPERATION",
             "An OPERATION is one of:",
-            "  get PATH | register PATH | unique PATH [TEXT] | rm [-r] PATH",
-            "  put [--ttl DURATION] [--if-absent | --if-present | --if-version N] PATH TEXT",
+            "  get PATH | register PATH | unique [--ttl DURATION] PATH [TEXT] | rm [-r] PATH",
+            "  put [--ttl DURATION] [--if-absent] [--if-present] [--if-version N] PATH TEXT",
             "Put texts with blanks into double quotes. In quotes, write \\\" for a double quote and"
                     + " \\\\ for a backslash. Empty lines and lines that begin with # are ignored."
         })

@@ -83,31 +83,37 @@ final class TransactionLine {
         return switch (what) {
             case "get" -> Op.get(word("a path"));
             case "register" -> Op.register(word("a path"));
-            case "unique" ->
-                Op.registerUnique(word("a path"), next < words.size() ? Value.of(word("a text")) : Value.NONE);
+            case "unique" -> {
+                Put how = options();
+                yield Op.registerUnique(
+                        word("a path"), next < words.size() ? Value.of(word("a text")) : Value.NONE, how);
+            }
             case "rm" -> {
                 String path = word("a path");
                 yield path.equals("-r") ? Op.deleteRecursive(word("a path")) : Op.delete(path);
             }
-            case "put" -> put();
+            case "put" -> {
+                Put how = options();
+                yield Op.put(word("a path"), Value.of(word("a text")), how);
+            }
             default -> throw wrong("\"" + what + "\" is not an operation; use get, put, register, unique or rm");
         };
     }
 
-    private Op put() {
+    /** Reads the options before the path. */
+    private Put options() {
         Put how = Put.with();
-        String path = word("a path");
-        while (path.startsWith("--")) {
-            how = switch (path) {
+        while (next < words.size() && words.get(next).startsWith("--")) {
+            String option = word("an option");
+            how = switch (option) {
                 case "--ttl" -> how.ttl(duration());
                 case "--if-absent" -> how.ifAbsent();
                 case "--if-present" -> how.ifPresent();
-                case "--if-version" -> how.ifVersion(ElementCommands.checkedVersion(number()));
-                default -> throw wrong(path + " is not an option of put");
+                case "--if-version" -> how.ifVersion(number());
+                default -> throw wrong(option + " is not an option of put or unique");
             };
-            path = word("a path");
         }
-        return Op.put(path, Value.of(word("a text")), how);
+        return how;
     }
 
     private String word(String what) {

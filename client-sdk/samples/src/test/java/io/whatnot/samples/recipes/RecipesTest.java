@@ -10,6 +10,7 @@ import io.whatnot.core.model.Value;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,9 +24,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -74,21 +78,40 @@ final class RecipesTest {
         }
     }
 
+    /** Runs its task when the test says so. */
+    private static final class ManualTimer extends ScheduledThreadPoolExecutor {
+        Runnable task = () -> {};
+        Duration delay = Duration.ZERO;
+
+        ManualTimer() {
+            super(0);
+        }
+
+        @Override
+        public ScheduledFuture<?> schedule(Runnable next, long after, TimeUnit unit) {
+            task = next;
+            delay = Duration.of(after, unit.toChronoUnit());
+            return super.schedule(() -> {}, 0, unit);
+        }
+    }
+
     @Test
-    void aReportThatAllTimersSendIsSentOnceAnHour() throws Exception {
+    void aReportThatAllTimersSendIsSentOnceAnHourAndNotAtAStart() {
         AtomicInteger sent = new AtomicInteger();
-        HourlyReport report = new HourlyReport(shop, sent::incrementAndGet);
         Instant noon = Instant.parse("2020-12-18T12:00:00Z");
-        List<Future<Boolean>> timers = new ArrayList<>();
-        for (int i = 0; i < 5; i++) {
-            Instant now = noon.plusMillis(i);
-            timers.add(threads.submit(() -> report.send(now)));
+        AtomicReference<Instant> now = new AtomicReference<>(noon.minusSeconds(600));
+        List<ManualTimer> timers = List.of(new ManualTimer(), new ManualTimer());
+        timers.forEach(timer -> new HourlyReport(shop, sent::incrementAndGet, timer, now::get).start());
+
+        for (int hour = 0; hour < 3; hour++) {
+            now.set(noon.plusSeconds(3_600L * hour).plusMillis(hour == 1 ? -300 : 300));
+            timers.forEach(timer -> timer.task.run());
+            assertThat(sent).hasValue(hour + 1);
         }
-        for (Future<Boolean> timer : timers) {
-            timer.get();
-        }
-        assertThat(sent).hasValue(1);
-        assertThat(report.send(noon.plusSeconds(3_600))).isTrue();
+
+        new HourlyReport(shop, sent::incrementAndGet, timers.get(0), now::get).start();
+        assertThat(timers.get(0).delay).isEqualTo(Duration.ofHours(1).minusMillis(300));
+        timers.forEach(ManualTimer::shutdown);
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.whatnot.client.internal.base;
 
 import io.whatnot.core.model.Request;
-import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** The default owners of calls that do not name an owner. */
@@ -12,6 +12,8 @@ public final class Owners {
     /** The owner that the current thread acts for; null if the thread itself is the owner. */
     private static final ThreadLocal<@Nullable String> WORKS_FOR = new ThreadLocal<>();
 
+    private static final AtomicLong TASKS = new AtomicLong();
+
     private Owners() {}
 
     /** An owner for a body that some thread will run under a lease. Random, because a body may use several clients. */
@@ -19,13 +21,25 @@ public final class Owners {
         return "body-" + Long.toHexString(context.lock().get(context.random()::nextLong));
     }
 
-    /** Runs a task on behalf of the owner, as if the thread that acquired the lease ran it. */
-    public static <T extends @Nullable Object> T runAs(String owner, Callable<T> task) throws Exception {
-        String before = WORKS_FOR.get();
+    /** Until the turn is closed, the thread acts for this owner, as if it had acquired the owner's leases. */
+    public static Turn actFor(String owner) {
+        Turn turn = new Turn(WORKS_FOR.get());
         WORKS_FOR.set(owner);
-        try {
-            return task.call();
-        } finally {
+        return turn;
+    }
+
+    /**
+     * Until the turn is closed, the thread acts for a new owner. A pooled thread does that for each request or task, so that it can't
+     * enter a lease that an earlier one has handed to another thread.
+     */
+    public static Turn beginTask() {
+        return actFor(threadItself() + "/" + TASKS.incrementAndGet());
+    }
+
+    /** The time in which a thread acts for an owner. */
+    public record Turn(@Nullable String before) implements AutoCloseable {
+        @Override
+        public void close() {
             if (before == null) {
                 WORKS_FOR.remove();
             } else {
@@ -46,10 +60,15 @@ public final class Owners {
         return owner;
     }
 
-    /** Returns the owner that this thread acts for, by default the thread itself. A process never reuses thread ids. */
-    @SuppressWarnings("deprecation") // threadId() is not in Java 17
+    /** Returns the owner that this thread acts for, by default the thread itself. */
     public static String ofThread() {
         String owner = WORKS_FOR.get();
-        return owner == null ? "thread-" + Thread.currentThread().getId() : owner;
+        return owner == null ? threadItself() : owner;
+    }
+
+    /** A process never reuses thread ids. */
+    @SuppressWarnings("deprecation") // threadId() is not in Java 17
+    private static String threadItself() {
+        return "thread-" + Thread.currentThread().getId();
     }
 }

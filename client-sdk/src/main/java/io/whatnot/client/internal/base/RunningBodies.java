@@ -83,6 +83,12 @@ public final class RunningBodies {
         }
     }
 
+    /** Whether the current thread runs a function under the lease. Requires the lock. */
+    public boolean runsInThisThread(LeaseContext lease) {
+        return bodies.getOrDefault(lease, List.of()).stream()
+                .anyMatch(body -> body.thread.equals(Thread.currentThread()));
+    }
+
     /** Interrupts the functions of a lease. Requires the lock. */
     public void lost(LeaseContext lease, LossReason why) {
         interrupt(bodies.getOrDefault(lease, List.of()), why);

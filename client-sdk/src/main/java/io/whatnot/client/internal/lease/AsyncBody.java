@@ -134,11 +134,12 @@ final class AsyncBody<T extends @Nullable Object> {
         return true;
     }
 
+    @SuppressWarnings("try") // the turn is used through its thread
     private void runBody(LeaseContext lease) {
         T value = null;
         Throwable thrown = null;
-        try {
-            value = Owners.runAs(owner, () -> lease.call(body.under(lease)));
+        try (Owners.Turn turn = Owners.actFor(owner)) {
+            value = lease.call(body.under(lease));
         } catch (Throwable e) { // the lease must be released after any failure
             thrown = e;
         }

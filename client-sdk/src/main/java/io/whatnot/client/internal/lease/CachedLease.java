@@ -77,7 +77,7 @@ final class CachedLease implements ClientLease.Observer, LeaseStamp {
 
     /** Whether an owner may begin a use now; null stands for an owner that holds nothing. */
     boolean admits(@Nullable OwnerState owner) {
-        return uses.isEmpty() || isShared || uses.stream().anyMatch(use -> use.owner == owner && use.isOpen());
+        return uses.isEmpty() || isShared || uses.stream().anyMatch(use -> use.owner == owner && use.isRunning());
     }
 
     boolean isUsedBy(OwnerState owner) {
@@ -202,7 +202,7 @@ final class CachedLease implements ClientLease.Observer, LeaseStamp {
     @Override
     public List<LeaseContext> shown(ClientLease lease) {
         return uses.stream()
-                .filter(LeaseUse::isOpen)
+                .filter(LeaseUse::isRunning)
                 .map(LeaseContext.class::cast)
                 .toList();
     }

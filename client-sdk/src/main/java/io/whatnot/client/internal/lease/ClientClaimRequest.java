@@ -42,11 +42,6 @@ record ClientClaimRequest(ClientLeaseRequest lease) implements ClaimRequest {
         return (SemaphoreClaim) lease.acquire();
     }
 
-    /** See {@link ClientLeaseRequest#acquireUninterruptibly}. */
-    SemaphoreClaim acquireUninterruptibly() {
-        return (SemaphoreClaim) lease.acquireUninterruptibly();
-    }
-
     @Override
     public Optional<SemaphoreClaim> tryAcquire() throws InterruptedException {
         return lease.tryAcquire().map(SemaphoreClaim.class::cast);

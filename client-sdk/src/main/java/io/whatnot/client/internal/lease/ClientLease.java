@@ -110,6 +110,7 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
         return new LeaseId(id().session(), sequence());
     }
 
+    @Override
     String namespace() {
         return acquire.namespace();
     }
@@ -138,7 +139,7 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
 
     // ---- whether it is held
 
-    /** Returns for how long the lease is certain; negative if that time has passed. */
+    @Override
     long provenNanos() {
         long left = nanosToDeadline();
         // Without the lock, this thread may have paused after reading a deadline that others have moved since.
@@ -247,7 +248,8 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
         return ClientFuture.of(sendRenew(), context.callbacks());
     }
 
-    private CompletableFuture<Void> sendRenew() {
+    @Override
+    CompletableFuture<Void> sendRenew() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         context.lock().run(() -> {
             if (!isHeld()) {
@@ -339,7 +341,7 @@ sealed class ClientLease extends HeldLease permits ClientClaim {
     }
 
     @Override
-    public void close() {
+    void releaseAndWait() {
         long left = state == State.HELD ? Math.max(0, provenNanos()) : 0;
         await(release(), left);
     }

@@ -4,10 +4,11 @@ import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LeaseRequest;
 import io.whatnot.client.LockTimeoutException;
 import io.whatnot.client.QueuePosition;
+import io.whatnot.client.internal.base.ClientContext;
 import io.whatnot.client.internal.base.Durations;
-import io.whatnot.client.internal.base.Errors;
 import io.whatnot.client.internal.base.Owners;
 import io.whatnot.client.internal.callback.ClientFuture;
+import io.whatnot.client.internal.lease.BlockingAsk.Form;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Scope;
 import io.whatnot.core.model.Target;
@@ -22,29 +23,23 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable request for a lease. */
+/**
+ * An immutable request for a lease.
+ *
+ * @param waitTimeout null for the default
+ */
 public record ClientLeaseRequest(
-        LeaseKeeper keeper,
-        String namespace,
+        LeaseSource source,
         List<Target> targets,
         Duration ttl,
-        Duration waitTimeout,
+        @Nullable Duration waitTimeout,
         String label,
         @Nullable String owner,
         @Nullable Consumer<QueuePosition> onQueued,
         boolean isCached)
         implements LeaseRequest {
-    public ClientLeaseRequest(LeaseKeeper keeper, String namespace, List<Target> targets) {
-        this(
-                keeper,
-                namespace,
-                targets,
-                Duration.ZERO,
-                Duration.ofMillis(LeaseCommand.TTL_MILLIS_MAX),
-                "",
-                null,
-                null,
-                false);
+    public ClientLeaseRequest(LeaseSource source, List<Target> targets) {
+        this(source, targets, Duration.ZERO, null, "", null, null, false);
     }
 
     @Override
@@ -52,18 +47,18 @@ public record ClientLeaseRequest(
         List<Target> prefixes = targets.stream()
                 .map(target -> new Target(target.path(), Scope.PREFIX, target.mode(), target.slots(), null))
                 .toList();
-        return new ClientLeaseRequest(keeper, namespace, prefixes, ttl, waitTimeout, label, owner, onQueued, isCached);
+        return new ClientLeaseRequest(source, prefixes, ttl, waitTimeout, label, owner, onQueued, isCached);
     }
 
     @Override
     public ClientLeaseRequest shared() {
         List<Target> shared = targets.stream().map(Target::shared).toList();
-        return new ClientLeaseRequest(keeper, namespace, shared, ttl, waitTimeout, label, owner, onQueued, isCached);
+        return new ClientLeaseRequest(source, shared, ttl, waitTimeout, label, owner, onQueued, isCached);
     }
 
     @Override
     public ClientLeaseRequest cached() {
-        return new ClientLeaseRequest(keeper, namespace, targets, ttl, waitTimeout, label, owner, onQueued, true);
+        return new ClientLeaseRequest(source, targets, ttl, waitTimeout, label, owner, onQueued, true);
     }
 
     @Override
@@ -73,62 +68,50 @@ public record ClientLeaseRequest(
                     "the ttl of a lease is 0, but must be from 100 ms to a day; for a lease that lasts as"
                             + " long as its session, remove ttl");
         }
-        return new ClientLeaseRequest(keeper, namespace, targets, ttl, waitTimeout, label, owner, onQueued, isCached);
+        return new ClientLeaseRequest(source, targets, ttl, waitTimeout, label, owner, onQueued, isCached);
     }
 
     @Override
     public ClientLeaseRequest waitTimeout(Duration timeout) {
-        return new ClientLeaseRequest(keeper, namespace, targets, ttl, timeout, label, owner, onQueued, isCached);
+        return new ClientLeaseRequest(
+                source,
+                targets,
+                ttl,
+                Objects.requireNonNull(timeout, "timeout must not be null"),
+                label,
+                owner,
+                onQueued,
+                isCached);
     }
 
     @Override
     public ClientLeaseRequest label(String label) {
-        return new ClientLeaseRequest(keeper, namespace, targets, ttl, waitTimeout, label, owner, onQueued, isCached);
+        return new ClientLeaseRequest(source, targets, ttl, waitTimeout, label, owner, onQueued, isCached);
     }
 
     @Override
     public ClientLeaseRequest owner(String owner) {
-        return new ClientLeaseRequest(keeper, namespace, targets, ttl, waitTimeout, label, owner, onQueued, isCached);
+        return new ClientLeaseRequest(source, targets, ttl, waitTimeout, label, owner, onQueued, isCached);
     }
 
     @Override
     public ClientLeaseRequest onQueued(Consumer<QueuePosition> listener) {
         return new ClientLeaseRequest(
-                keeper, namespace, targets, ttl, waitTimeout, label, owner, Objects.requireNonNull(listener), isCached);
+                source, targets, ttl, waitTimeout, label, owner, Objects.requireNonNull(listener), isCached);
     }
 
     @Override
     public LeaseContext acquire() throws InterruptedException {
-        LeaseCommand.Acquire command = command();
-        String user = blockingOwner();
-        if (isCached && Thread.interrupted()) { // a use that need not wait would never notice it
-            throw new InterruptedException();
-        }
-        LeaseContext use = tryUse(command, user);
-        if (use != null) {
-            return use;
-        }
-        LeaseAsk ask = ask(command, user);
-        try {
-            return Errors.await(ask.granted());
-        } catch (InterruptedException e) {
-            takeBack(ask);
-            throw e;
-        }
-    }
-
-    /** Acquires the lease. After an interrupt, the request stays queued and the thread keeps its interrupt flag. */
-    LeaseContext acquireUninterruptibly() {
-        LeaseCommand.Acquire command = command();
-        String user = blockingOwner();
-        LeaseContext use = tryUse(command, user);
-        return use != null
-                ? use
-                : Errors.awaitUninterruptibly(ask(command, user).granted());
+        return new BlockingAsk(this, Form.ACQUIRE).acquire();
     }
 
     @Override
     public Optional<LeaseContext> tryAcquire() throws InterruptedException {
+        if (waitTimeout != null && !waitTimeout.isZero()) {
+            throw new IllegalArgumentException(
+                    "the request for " + this + " has a waitTimeout, but tryAcquire() does not wait;"
+                            + " remove the option, or call acquire() and catch LockTimeoutException");
+        }
         try {
             return Optional.of(waitTimeout(Duration.ZERO).acquire());
         } catch (LockTimeoutException busy) {
@@ -142,25 +125,33 @@ public record ClientLeaseRequest(
     }
 
     <L extends LeaseContext> CompletableFuture<L> acquireAsync(Class<L> type) {
-        LeaseAsk ask = ask(command(), owner == null ? Owners.FRESH : Owners.checked(owner));
+        LeaseCommand.Acquire command = command(waitTimeout);
+        DatabaseTransaction transaction = waitTimeout == null ? DatabaseTransaction.current() : null;
+        if (transaction != null && transaction.mayBlock(command)) { // its thread may wait for the future
+            command = command(transaction.defaultWait());
+        }
+        LeaseAsk ask = ask(command, owner == null ? Owners.FRESH : Owners.checked(owner));
         return ClientFuture.of(
-                ask.granted().thenApply(type::cast),
-                keeper.context().callbacks(),
+                ask.granted().thenApply(lease -> {
+                    ((HeldLease) lease).takenBy(this, null, false);
+                    return type.cast(lease);
+                }),
+                context().callbacks(),
                 () -> takeBack(ask),
                 LeaseContext::releaseAsync);
     }
 
     @Override
     public <T extends @Nullable Object> T call(LeaseBody<T> body) throws Exception {
-        try (LeaseContext lease = acquire()) {
+        try (LeaseContext lease = new BlockingAsk(this, Form.SCOPED).acquire()) {
             return lease.call(body.under(lease));
         }
     }
 
     @Override
     public <T extends @Nullable Object> CompletableFuture<T> callAsync(Executor executor, LeaseBody<T> body) {
-        String bodyOwner = owner == null ? Owners.ofBody(keeper.context()) : owner;
-        AsyncBody<T> work = new AsyncBody<>(keeper.context(), body, bodyOwner);
+        String bodyOwner = owner == null ? Owners.ofBody(context()) : owner;
+        AsyncBody<T> work = new AsyncBody<>(context(), body, bodyOwner);
         return UnderLease.start(owner(bodyOwner).acquireAsync(), lease -> work.begin(lease, executor), work::abandon);
     }
 
@@ -170,30 +161,33 @@ public record ClientLeaseRequest(
         return UnderLease.start(acquireAsync(), body, () -> {});
     }
 
-    private LeaseCommand.Acquire command() {
+    /** @param wait null for the longest */
+    LeaseCommand.Acquire command(@Nullable Duration wait) {
+        long waitMillis = wait == null ? LeaseCommand.TTL_MILLIS_MAX : Durations.millis(wait);
         return new LeaseCommand.Acquire(
-                namespace, targets, Durations.millis(ttl), Durations.millis(waitTimeout), label, isCached, 0);
+                source.namespace(), targets, Durations.millis(ttl), waitMillis, label, isCached, 0);
     }
 
-    private String blockingOwner() {
-        return owner == null ? Owners.ofThread() : Owners.checked(owner);
+    /** Equal for the requests of this owner that differ only in how they wait. */
+    DatabaseTransaction.Request sameAs(String user) {
+        return new DatabaseTransaction.Request(source.keeper(), command(Duration.ZERO), user);
     }
 
-    private @Nullable LeaseContext tryUse(LeaseCommand.Acquire command, String user) {
-        return isCached ? keeper.context().lock().get(() -> keeper.cached().tryUse(command, user)) : null;
+    LeaseAsk ask(LeaseCommand.Acquire command, String user) {
+        return context().lock().get(() -> LeaseAsk.start(source.keeper(), command, user, onQueued));
     }
 
-    private LeaseAsk ask(LeaseCommand.Acquire command, String user) {
-        return keeper.context().lock().get(() -> LeaseAsk.start(keeper, command, user, onQueued));
-    }
-
-    private void takeBack(LeaseAsk ask) {
+    void takeBack(LeaseAsk ask) {
         ask.granted().thenAccept(LeaseContext::releaseAsync); // first: the grant may be on its way
-        keeper.context().lock().run(ask::takeBack);
+        context().lock().run(ask::takeBack);
+    }
+
+    private ClientContext context() {
+        return source.keeper().context();
     }
 
     @Override
     public String toString() {
-        return targets + " in " + namespace;
+        return targets + " in " + source.namespace();
     }
 }

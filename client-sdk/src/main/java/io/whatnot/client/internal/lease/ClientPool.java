@@ -21,29 +21,28 @@ import org.jspecify.annotations.Nullable;
 /** The client's implementation of a semaphore pool. */
 public final class ClientPool implements SemaphorePool {
     private final Requests requests;
-    private final LeaseKeeper leases;
+    private final LeaseSource leases;
     private final String namespace;
     private final AbsolutePath path;
 
     /** The lease under which the pool is changed, or null. */
     private final @Nullable LeaseContext lease;
 
-    public ClientPool(Requests requests, LeaseKeeper leases, String namespace, AbsolutePath path) {
-        this(requests, leases, namespace, path, null);
+    public ClientPool(Requests requests, LeaseSource leases, AbsolutePath path) {
+        this(requests, leases, path, null);
     }
 
-    private ClientPool(
-            Requests requests, LeaseKeeper leases, String namespace, AbsolutePath path, @Nullable LeaseContext lease) {
+    private ClientPool(Requests requests, LeaseSource leases, AbsolutePath path, @Nullable LeaseContext lease) {
         this.requests = requests;
         this.leases = leases;
-        this.namespace = namespace;
+        this.namespace = leases.namespace();
         this.path = path;
         this.lease = lease;
     }
 
     @Override
     public SemaphorePool under(LeaseContext lease) {
-        return new ClientPool(requests, leases, namespace, path, lease);
+        return new ClientPool(requests, leases, path, lease);
     }
 
     @Override
@@ -84,7 +83,7 @@ public final class ClientPool implements SemaphorePool {
 
     @Override
     public ClientClaimRequest claim(long slots) {
-        return new ClientClaimRequest(new ClientLeaseRequest(leases, namespace, List.of(Target.claim(path, slots))));
+        return new ClientClaimRequest(new ClientLeaseRequest(leases, List.of(Target.claim(path, slots))));
     }
 
     @Override

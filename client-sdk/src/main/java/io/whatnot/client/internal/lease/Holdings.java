@@ -1,6 +1,5 @@
 package io.whatnot.client.internal.lease;
 
-import io.whatnot.client.LeaseContext;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.Mode;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,5 +20,5 @@ public final class Holdings {
     record Holder(Thread thread, Place place, Mode mode) {}
 
     /** @param count how many unlocks the thread still owes */
-    record Hold(LeaseContext lease, long count) {}
+    record Hold(HeldLease lease, long count) {}
 }

@@ -37,42 +37,56 @@ public final class LeaseLock implements Lock {
 
     @Override
     public void lock() {
-        lockUninterruptibly(WaitTime.FOREVER);
+        lockUninterruptibly(WaitTime.byDefault(clock));
     }
 
     @Override
     public boolean tryLock() {
-        return lockUninterruptibly(0);
+        return lockUninterruptibly(new WaitTime(clock, 0));
     }
 
-    private boolean lockUninterruptibly(long nanos) {
-        WaitTime wait = new WaitTime(clock, nanos);
-        return enter(wait, () -> request.waitTimeout(wait.next()).acquireUninterruptibly());
+    private boolean lockUninterruptibly(WaitTime wait) {
+        return enter(wait, () -> ask(wait).acquireUninterruptibly());
     }
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
-        tryLock(WaitTime.FOREVER, TimeUnit.NANOSECONDS);
+        lockInterruptibly(WaitTime.byDefault(clock));
     }
 
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-        WaitTime wait = new WaitTime(clock, unit.toNanos(time));
+        return lockInterruptibly(new WaitTime(clock, unit.toNanos(time)));
+    }
+
+    private boolean lockInterruptibly(WaitTime wait) throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        return enter(wait, () -> request.waitTimeout(wait.next()).acquire());
+        return enter(wait, () -> ask(wait).acquire());
     }
 
-    private <E extends Exception> boolean enter(WaitTime wait, WaitTime.Attempt<LeaseContext, E> acquire) throws E {
+    private BlockingAsk ask(WaitTime wait) {
+        return new BlockingAsk(request.waitTimeout(wait.next()), BlockingAsk.Form.SCOPED);
+    }
+
+    private <E extends Exception> boolean enter(WaitTime wait, WaitTime.Attempt<HeldLease, E> acquire) throws E {
         Holder me = holder(target.mode());
         Optional<Hold> entered = wait.repeat(() -> {
             requireNothingLost();
             Hold hold = holdings.locks.get(me);
-            return hold == null ? new Hold(acquire.run(), 1) : new Hold(hold.lease(), hold.count() + 1);
+            return hold == null ? new Hold(acquire.run(), 1) : enterAgain(hold);
         });
         entered.ifPresent(hold -> holdings.locks.put(me, hold));
         return entered.isPresent();
+    }
+
+    private Hold enterAgain(Hold hold) {
+        DatabaseTransaction transaction = request.source().transaction();
+        if (transaction != null) {
+            transaction.keep(hold.lease());
+        }
+        return new Hold(hold.lease(), hold.count() + 1);
     }
 
     /** Checks both modes, because a thread that upgrades or downgrades relies on its other lock of this path. */
@@ -106,7 +120,8 @@ public final class LeaseLock implements Lock {
     }
 
     private Holder holder(Mode mode) {
-        return new Holder(Thread.currentThread(), new Holdings.Place(request.namespace(), target.path()), mode);
+        return new Holder(
+                Thread.currentThread(), new Holdings.Place(request.source().namespace(), target.path()), mode);
     }
 
     private static LeaseLostException lost(LeaseContext lease, String what) {

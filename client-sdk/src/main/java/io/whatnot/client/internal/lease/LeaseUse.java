@@ -67,11 +67,13 @@ final class LeaseUse extends HeldLease {
         return lease;
     }
 
+    @Override
     String namespace() {
         return lease.held.namespace();
     }
 
-    boolean isOpen() {
+    /** Whether it is neither released nor lost. */
+    boolean isRunning() {
         return state == State.OPEN;
     }
 
@@ -115,6 +117,11 @@ final class LeaseUse extends HeldLease {
     }
 
     @Override
+    long provenNanos() {
+        return lease.held.provenNanos();
+    }
+
+    @Override
     LossReason reason() {
         return reason;
     }
@@ -128,6 +135,11 @@ final class LeaseUse extends HeldLease {
 
     @Override
     public CompletableFuture<Void> renewAsync() {
+        return sendRenew();
+    }
+
+    @Override
+    CompletableFuture<Void> sendRenew() {
         return isHeld() ? CompletableFuture.completedFuture(null) : CompletableFuture.failedFuture(noLongerHeld());
     }
 
@@ -286,11 +298,8 @@ final class LeaseUse extends HeldLease {
     }
 
     @Override
-    public void close() {
-        CompletableFuture<Void> done = release();
-        if (!done.isDone()) {
-            await(done, Math.max(0, lease.held.provenNanos()));
-        }
+    void releaseAndWait() {
+        awaitRelease(release());
     }
 
     @Override

@@ -1,21 +1,22 @@
 package io.whatnot.client.internal.lease;
 
-import io.whatnot.client.LossReason;
 import io.whatnot.client.internal.base.Owners;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Result.Refused;
-import io.whatnot.core.model.Target;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What one owner of this client holds and asks for. The cluster finds a deadlock only if it sees all that a waiting owner holds,
  * and all that a holding owner waits for. This class tells when it must be shown. Guarded by the client lock.
  */
-final class OwnerState implements ClientLease.Observer {
+final class OwnerState {
     /** The owners with a label that hold or ask for something. */
     static final class All {
         private final Map<String, OwnerState> byLabel = new HashMap<>();
@@ -38,7 +39,7 @@ final class OwnerState implements ClientLease.Observer {
 
     private final All all;
     private final List<LeaseUse> uses = new ArrayList<>(1);
-    private int ordinaryLeases;
+    private final Set<ClientLease> ordinaryLeases = new LinkedHashSet<>();
     /** Oldest first. Only a single request can wait inside the client. */
     private final List<LeaseAsk> asks = new ArrayList<>(1);
 
@@ -49,7 +50,7 @@ final class OwnerState implements ClientLease.Observer {
 
     /** Whether it holds nothing and asks for nothing, so that nobody can be waiting for it. */
     boolean isEmpty() {
-        return asks.isEmpty() && ordinaryLeases == 0 && uses.isEmpty();
+        return asks.isEmpty() && ordinaryLeases.isEmpty() && uses.isEmpty();
     }
 
     boolean isAsking() {
@@ -75,14 +76,11 @@ final class OwnerState implements ClientLease.Observer {
     }
 
     void holds(ClientLease ordinary) {
-        ordinaryLeases++;
-        ordinary.tell(this);
-    }
-
-    @Override
-    public void ended(@Nullable LossReason why) {
-        ordinaryLeases--;
-        forgetIfEmpty();
+        ordinaryLeases.add(ordinary);
+        ordinary.tell(why -> {
+            ordinaryLeases.remove(ordinary);
+            forgetIfEmpty();
+        });
     }
 
     void add(LeaseUse use) {
@@ -113,14 +111,20 @@ final class OwnerState implements ClientLease.Observer {
     /** Whether one of its uses conflicts with its request, which is no conflict for the same owner. */
     boolean usesWhatConflictsWith(LeaseCommand.Acquire request) {
         for (LeaseUse use : uses) {
-            for (Target held : use.targets()) {
-                if (use.namespace().equals(request.namespace())
-                        && request.targets().stream().anyMatch(held::conflictsWith)) {
-                    return true;
-                }
+            if (use.conflictsWith(request)) {
+                return true;
             }
         }
         return false;
+    }
+
+    /** A lease that conflicts with its request, and that the current thread may have handed to another; null if there is none. */
+    @Nullable
+    HeldLease handedOutLeaseThatBlocks(LeaseCommand.Acquire request) {
+        return Stream.<HeldLease>concat(uses.stream(), ordinaryLeases.stream())
+                .filter(lease -> lease.mayBeHandedOn() && lease.conflictsWith(request))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Turns all its uses into ordinary leases. */

@@ -53,40 +53,41 @@ public final class PoolSemaphore implements ClusterSemaphore {
 
     @Override
     public void acquire(int permits) throws InterruptedException {
-        tryAcquire(permits, Duration.ofNanos(WaitTime.FOREVER));
+        claimInterruptibly(permits, WaitTime.byDefault(clock));
     }
 
     @Override
     public boolean tryAcquire(int permits, Duration atMost) throws InterruptedException {
-        WaitTime wait = new WaitTime(clock, TimeUnit.NANOSECONDS.convert(atMost));
+        return claimInterruptibly(permits, new WaitTime(clock, TimeUnit.NANOSECONDS.convert(atMost)));
+    }
+
+    private boolean claimInterruptibly(int permits, WaitTime wait) throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        return claim(permits, wait, Errors::await, () -> request(permits, wait).acquire());
+        return claim(permits, wait, Errors::await, () ->
+                (SemaphoreClaim) ask(permits, wait).acquire());
     }
 
     @Override
     public void acquireUninterruptibly(int permits) {
-        claimUninterruptibly(permits, WaitTime.FOREVER);
+        claimUninterruptibly(permits, WaitTime.byDefault(clock));
     }
 
     /** Ignores interrupts, like the JDK's semaphores. */
     @Override
     public boolean tryAcquire() {
-        return claimUninterruptibly(1, 0);
+        return claimUninterruptibly(1, new WaitTime(clock, 0));
     }
 
-    private boolean claimUninterruptibly(int permits, long nanos) {
-        WaitTime wait = new WaitTime(clock, nanos);
-        return claim(
-                permits,
-                wait,
-                Errors::awaitUninterruptibly,
-                () -> request(permits, wait).acquireUninterruptibly());
+    private boolean claimUninterruptibly(int permits, WaitTime wait) {
+        return claim(permits, wait, Errors::awaitUninterruptibly, () ->
+                (SemaphoreClaim) ask(permits, wait).acquireUninterruptibly());
     }
 
-    private ClientClaimRequest request(int permits, WaitTime wait) {
-        return pool.claim(permits).owner(Owners.FRESH).waitTimeout(wait.next());
+    private BlockingAsk ask(int permits, WaitTime wait) {
+        return new BlockingAsk(
+                pool.claim(permits).lease().owner(Owners.FRESH).waitTimeout(wait.next()), BlockingAsk.Form.PERMIT);
     }
 
     private <E extends Exception> boolean claim(

@@ -99,7 +99,7 @@ final class UsesInChanges implements Uses {
     private static @Nullable LeaseUse openUse(CachedLease lease, LeaseId id, @Nullable OwnerState sender) {
         for (LeaseUse use : lease.uses()) {
             if (use.hasHandedOut(id)) {
-                return use.isOpen() ? use : null;
+                return use.isRunning() ? use : null;
             }
         }
         return lease.endedIds.contains(id) ? null : useOfACopy(lease, sender);
@@ -107,7 +107,7 @@ final class UsesInChanges implements Uses {
 
     /** A copy of the id stands for the sender's own use, or else for the only use that it can have come from. */
     private static @Nullable LeaseUse useOfACopy(CachedLease lease, @Nullable OwnerState sender) {
-        List<LeaseUse> open = lease.uses().stream().filter(LeaseUse::isOpen).toList();
+        List<LeaseUse> open = lease.uses().stream().filter(LeaseUse::isRunning).toList();
         for (LeaseUse use : open) {
             if (use.owner == sender) {
                 return use;
@@ -148,7 +148,7 @@ final class UsesInChanges implements Uses {
     private static @Nullable LeaseUse exclusiveUse(OwnerState owner, Command command) {
         LeaseUse best = null;
         for (LeaseUse use : owner.uses()) {
-            if (use.isOpen()
+            if (use.isRunning()
                     && use.isHidden()
                     && !use.lease().isShared
                     && (best == null || covers(use, command) || !covers(best, command))) {

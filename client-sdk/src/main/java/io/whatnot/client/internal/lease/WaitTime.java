@@ -14,19 +14,33 @@ import java.util.concurrent.TimeUnit;
  */
 final class WaitTime {
     /** 292 years. */
-    static final long FOREVER = Long.MAX_VALUE;
+    private static final long FOREVER = Long.MAX_VALUE;
 
     private static final long REQUEST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(LeaseCommand.TTL_MILLIS_MAX);
 
     private final Scheduler clock;
     private final long startNanos;
     private final long nanos;
+    /** Whether the caller has named no time, so that the end of the wait is a failure. */
+    private final boolean isDefault;
 
     /** Starts the wait. With zero or less, the call waits only for the cluster's answer. */
     WaitTime(Scheduler clock, long nanos) {
+        this(clock, nanos, false);
+    }
+
+    private WaitTime(Scheduler clock, long nanos, boolean isDefault) {
+        this.isDefault = isDefault;
         this.clock = clock;
         this.startNanos = clock.nanoTime();
         this.nanos = Math.max(0, nanos);
+    }
+
+    /** Starts the wait of a call that names no time. It has an end only inside a transaction. */
+    static WaitTime byDefault(Scheduler clock) {
+        DatabaseTransaction transaction = DatabaseTransaction.current();
+        return new WaitTime(
+                clock, transaction == null ? FOREVER : transaction.defaultWait().toNanos(), true);
     }
 
     /** Returns the wait time-out for the next request. It is zero only if the caller asked for that. */
@@ -47,6 +61,9 @@ final class WaitTime {
                 boolean isOver = leftNanos() <= 0;
                 if (isFailure(e, isOver)) {
                     throw e;
+                }
+                if (isOver && isDefault) {
+                    throw DatabaseTransaction.afterDefaultWait(e);
                 }
                 if (isOver) {
                     return Optional.empty();

@@ -1,16 +1,22 @@
 package io.whatnot.client.internal.recipe;
 
+import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LeaseRequest.LeaseTask;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.Put;
+import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.base.Errors;
+import io.whatnot.client.internal.lease.DatabaseTransaction;
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.ElementView;
 import io.whatnot.core.model.Value;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a job under a lease on its path, and stores the due time of the last run at that path. */
 public record RunOnce(RecipeContext recipes, Namespace namespace, AbsolutePath path) {
@@ -19,7 +25,8 @@ public record RunOnce(RecipeContext recipes, Namespace namespace, AbsolutePath p
     /** A time counts as future beyond this margin, which covers early timers and clocks that differ. */
     private static final Duration MARGIN = Duration.ofMinutes(5);
 
-    public boolean run(Instant due, LeaseTask job) throws Exception {
+    /** @param transaction the transaction that keeps the lease, and whose commit makes the run count */
+    public boolean run(Instant due, LeaseTask job, @Nullable DatabaseTransaction transaction) throws Exception {
         Objects.requireNonNull(due, "due must not be null");
         Objects.requireNonNull(job, "job must not be null");
         Instant now = recipes.wallClock.instant();
@@ -34,16 +41,58 @@ public record RunOnce(RecipeContext recipes, Namespace namespace, AbsolutePath p
         }
         String at = path.toString();
         return namespace.lease(at).label("job of " + due).call(lease -> {
-            Optional<Instant> last = namespace.get(at).map(ElementView::value).flatMap(this::lastRun);
+            Optional<Instant> last = lastRunIn(transaction);
+            if (last.isEmpty()) {
+                last = namespace.get(at).map(ElementView::value).flatMap(this::lastRun);
+            }
             if (last.isPresent() && !last.get().isBefore(due)) {
                 requireNotBlocked(due, last.get());
                 return false;
             }
             job.run(lease);
             recipes.client.bodies().requireOpen(); // the job may have returned early because it was interrupted
-            namespace.put(at, Value.of(due.toString()), Put.with().lease(lease));
+            if (transaction == null) {
+                namespace.put(at, Value.of(due.toString()), Put.with().lease(lease));
+            } else {
+                transaction.afterCommit().add(new Uncommitted(this, due, lease));
+            }
             return true;
         });
+    }
+
+    /** A run whose transaction has yet to commit. Records it. */
+    private record Uncommitted(RunOnce job, Instant due, LeaseContext lease) implements Runnable {
+        @Override
+        public void run() {
+            try {
+                Errors.awaitUninterruptibly(job.namespace.putAsync(
+                        job.path.toString(),
+                        Value.of(due.toString()),
+                        Put.with().lease(lease)));
+            } catch (WhatnotException e) { // the caller must not take it for a failed commit
+                job.recipes
+                        .client
+                        .logger(RunOnce.class)
+                        .error(
+                                "the job at {} has committed its run for {}, but could not record it, so it may run again",
+                                job.path,
+                                due,
+                                e);
+            }
+        }
+    }
+
+    private Optional<Instant> lastRunIn(@Nullable DatabaseTransaction transaction) {
+        Instant last = null;
+        for (Runnable task : transaction == null ? List.<Runnable>of() : transaction.afterCommit()) {
+            if (task instanceof Uncommitted run
+                    && run.job.path.equals(path)
+                    && run.job.recipes.equals(recipes)
+                    && run.job.namespace.name().equals(namespace.name())) {
+                last = run.due;
+            }
+        }
+        return Optional.ofNullable(last);
     }
 
     /** Running the job instead would be unsafe: this machine's clock may be the one that is wrong. */

@@ -49,6 +49,12 @@ public final class Requests {
         return context.lock().get(() -> seen);
     }
 
+    /** The id of the client's session; 0 if it has none. Requires the client lock. */
+    public long session() {
+        ClientSession session = keeper.current();
+        return session == null ? 0 : session.id();
+    }
+
     /** Wraps a future for the user; see {@link ClientFuture}. */
     public <T> CompletableFuture<T> forUser(CompletableFuture<T> future) {
         return ClientFuture.of(future, context.callbacks());
@@ -141,8 +147,7 @@ public final class Requests {
             if (type.isInstance(answer.result())) {
                 context.lock().later(() -> result.complete(type.cast(answer.result())));
             } else if (answer.result() instanceof Refused refused) {
-                ClientSession session = keeper.current();
-                failed(Errors.of(refused, session == null ? 0 : session.id()));
+                failed(Errors.of(refused, session()));
             } else {
                 failed(Errors.unexpected(answer.result()));
             }

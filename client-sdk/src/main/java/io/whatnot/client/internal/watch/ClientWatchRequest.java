@@ -39,7 +39,14 @@ public final class ClientWatchRequest implements WatchRequest {
     @Override
     public WatchRequest changes(Change... changes) {
         V1.StartWatch.Builder next = spec.toBuilder().clearChanges();
-        Stream.of(changes).distinct().map(EventCodec::encode).forEach(next::addChanges);
+        Stream.of(changes)
+                .filter(change -> change != Change.GAP)
+                .distinct()
+                .map(EventCodec::encode)
+                .forEach(next::addChanges);
+        if (next.getChangesCount() == 0 && changes.length > 0) {
+            throw new IllegalArgumentException("a watch can't ask only for GAP; name the changes whose gaps you mean");
+        }
         return new ClientWatchRequest(watches, next, first);
     }
 
@@ -66,7 +73,7 @@ public final class ClientWatchRequest implements WatchRequest {
         String own = listener instanceof ClosableListener internal ? internal.description() : null;
         String description = own == null ? describe("watch") : own;
         return watches.context.lock().get(() -> {
-            ListenerSubscription user = new ListenerSubscription(watches, description, first, listener);
+            ListenerSubscription user = new ListenerSubscription(watches, spec, description, first, listener);
             ClientSubscription watch = new ClientSubscription(watches.context, spec, first, description, false, user);
             user.whenClosed(() -> watches.stop(watch));
             watches.start(watch);

@@ -49,7 +49,7 @@ final class EventQueue {
     private static Key key(WatchEvent event) {
         return switch (event.change()) {
             case ADDED, EDITED, DELETED, PRUNED -> new Key(event.path(), true);
-            case LOCKED, UNLOCKED, CLAIMED, RELEASED -> new Key(event.path(), false);
+            case LOCKED, UNLOCKED, CLAIMED, RELEASED, GAP -> new Key(event.path(), false);
         };
     }
 

@@ -13,6 +13,7 @@ import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.WatchEvent;
+import io.whatnot.core.protocol.v1.V1;
 import io.whatnot.core.time.Scheduler.Timer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +26,7 @@ final class ListenerSubscription implements WatchSubscription, WatchSink {
 
     final Mailbox mailbox;
     private final ClientContext context;
+    private final V1.StartWatch spec;
     private final WatchListener listener;
     private final CompletableFuture<Revision> started = new CompletableFuture<>();
 
@@ -34,8 +36,10 @@ final class ListenerSubscription implements WatchSubscription, WatchSink {
     private boolean hasPosition;
 
     /** Requires the client's lock. */
-    ListenerSubscription(WatchStream watches, String description, Position first, WatchListener listener) {
+    ListenerSubscription(
+            WatchStream watches, V1.StartWatch spec, String description, Position first, WatchListener listener) {
         this.context = watches.context;
+        this.spec = spec;
         this.listener = listener;
         this.hasPosition = first instanceof Position.After;
         this.mailbox = new Mailbox(
@@ -82,6 +86,10 @@ final class ListenerSubscription implements WatchSubscription, WatchSink {
     public void onState(Revision at, List<ElementView> elements) {
         if (hasPosition) {
             mailbox.post(() -> mailbox.call(() -> listener.resynced(mailbox.position(), at)));
+            if (!Gaps.noticesResync(listener)) {
+                onEvents(at, Gaps.before(List.of(), spec, at));
+                return;
+            }
         }
         deliver(at, () -> listener.initialState(at, elements));
     }

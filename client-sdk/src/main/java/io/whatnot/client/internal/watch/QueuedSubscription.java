@@ -54,7 +54,7 @@ final class QueuedSubscription implements WatchSink {
         this.events = events;
         this.subscriber = subscriber;
         this.description = "a subscription to " + shared.description;
-        this.user = new ListenerSubscription(watches, description, new Position.NeedsState(0), subscriber);
+        this.user = new ListenerSubscription(watches, shared.spec, description, new Position.NeedsState(0), subscriber);
     }
 
     void readState() {
@@ -166,10 +166,13 @@ final class QueuedSubscription implements WatchSink {
                 state = null;
             } else if (!events.isEmpty()) {
                 long dropped = events.takeDropped();
+                Revision at = events.oldest();
+                List<WatchEvent> next = events.takeOldest();
                 if (dropped > 0) {
                     user.mailbox.post(() -> user.mailbox.call(() -> subscriber.dropped(dropped)));
+                    next = Gaps.countsDropped(subscriber) ? next : Gaps.before(next, shared.spec, at);
                 }
-                user.onEvents(events.oldest(), events.takeOldest());
+                user.onEvents(at, next);
             } else if (source instanceof Ended ended) {
                 user.onEnded(ended.why);
                 user.whenProcessed(user::close);

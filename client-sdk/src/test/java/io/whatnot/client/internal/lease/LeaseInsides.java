@@ -28,8 +28,9 @@ public final class LeaseInsides {
     /** Takes the fast path of the blocking {@code acquire}; returns null where that would block. */
     public static @Nullable LeaseContext useAtOnce(LeaseRequest request) {
         ClientLeaseRequest asked = (ClientLeaseRequest) request;
-        LeaseKeeper keeper = asked.keeper();
-        LeaseCommand.Acquire command = new LeaseCommand.Acquire(asked.namespace(), asked.targets(), 0, 0, "", true, 0);
+        LeaseKeeper keeper = asked.source().keeper();
+        LeaseCommand.Acquire command =
+                new LeaseCommand.Acquire(asked.source().namespace(), asked.targets(), 0, 0, "", true, 0);
         return keeper.context()
                 .lock()
                 .get(() -> keeper.cached().tryUse(command, Objects.requireNonNull(asked.owner())));
@@ -42,7 +43,7 @@ public final class LeaseInsides {
 
     /** Describes all that the client of a request keeps for leases. */
     public static List<String> leftovers(LeaseRequest request) {
-        LeaseKeeper keeper = ((ClientLeaseRequest) request).keeper();
+        LeaseKeeper keeper = ((ClientLeaseRequest) request).source().keeper();
         List<String> left = new ArrayList<>();
         for (String field : COLLECTIONS) {
             Object value = FieldSupport.extraction().fieldValue(field, Object.class, keeper);

@@ -1,0 +1,172 @@
+package io.whatnot.client.internal.lease;
+
+import io.whatnot.client.LeaseLostException;
+import io.whatnot.client.WhatnotException;
+import io.whatnot.client.internal.base.Errors;
+import io.whatnot.core.model.ErrorCode;
+import io.whatnot.core.model.LeaseCommand;
+import io.whatnot.core.model.ReadableDuration;
+import io.whatnot.core.model.Result.Refused;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leases of one transaction of the application's database.
+ *
+ * <p>A program reads a row under a lease, writes it, and closes the lease. But others see that write only after the commit, so the
+ * next holder would read the old row. Therefore a transaction keeps each lease that its thread takes or closes, until it has ended.
+ * It commits only while it holds them all.
+ *
+ * <p>A request that repeats a closed one gets that lease back. So a loop needs only one, and does not wait for its own permits.
+ *
+ * <p>Only the transaction's thread uses it. {@link SpringTransactions} tells it what happens.
+ */
+public final class DatabaseTransaction {
+    private static final Duration WAIT = Duration.ofSeconds(30);
+    private static final boolean HAS_SPRING = hasSpring();
+
+    /** What two requests must have in common to get the same lease. The command has no wait time. */
+    record Request(LeaseKeeper keeper, LeaseCommand.Acquire command, String owner) {}
+
+    private final Set<HeldLease> kept = new LinkedHashSet<>();
+    private final Map<Request, Deque<HeldLease>> closed = new HashMap<>();
+    private final List<Runnable> afterCommit = new ArrayList<>();
+
+    DatabaseTransaction() {}
+
+    private static boolean hasSpring() {
+        try {
+            Class.forName("org.springframework.transaction.support.TransactionSynchronizationManager");
+            return true;
+        } catch (ClassNotFoundException e) {
+            return false;
+        }
+    }
+
+    /** The transaction of this thread; null if it has none. */
+    public static @Nullable DatabaseTransaction current() {
+        return HAS_SPRING ? SpringTransactions.current() : null;
+    }
+
+    // ---- while it runs
+
+    void keep(HeldLease lease) {
+        if (!kept.contains(lease) && lease.addKeeper()) {
+            kept.add(lease);
+        }
+    }
+
+    /** The thread closes a lease that was open. */
+    void closes(HeldLease lease, @Nullable Request request) {
+        keep(lease);
+        if (request != null) {
+            closed.computeIfAbsent(request, first -> new ArrayDeque<>(1)).add(lease);
+        }
+    }
+
+    /** Opens a lease again that was closed in this transaction; null if there is none. It may be lost. */
+    @Nullable
+    HeldLease reopen(Request request) {
+        Deque<HeldLease> same = closed.get(request);
+        HeldLease lease = same == null ? null : same.poll();
+        if (lease != null) {
+            lease.reopen();
+        }
+        return lease;
+    }
+
+    /** Whether a request of another owner may have to wait for the end of this transaction. */
+    boolean mayBlock(LeaseCommand.Acquire request) {
+        return kept.stream()
+                .anyMatch(lease -> !lease.isOpen()
+                        && (lease.conflictsWith(request) || (request.isClaim() && lease instanceof ClientClaim)));
+    }
+
+    /** The tasks that run after the commit, before the leases end. A rollback to a savepoint drops those that came after it. */
+    public List<Runnable> afterCommit() {
+        return afterCommit;
+    }
+
+    // ---- waiting
+
+    /** The wait of a request that names none. */
+    Duration defaultWait() {
+        long millis = SpringTransactions.millisLeft().orElse(WAIT.toMillis());
+        return Duration.ofMillis(Math.max(1, Math.min(millis, LeaseCommand.TTL_MILLIS_MAX)));
+    }
+
+    /** Explains the end of a default wait. Returns any other failure as it is. */
+    static WhatnotException afterDefaultWait(WhatnotException failure) {
+        return failure.code() != ErrorCode.LOCK_TIMEOUT
+                ? failure
+                : adding(
+                        failure,
+                        "Inside a transaction the default wait is the rest of its time-out, or else "
+                                + ReadableDuration.of(WAIT)
+                                + ", because the holder may wait for a row or a connection that"
+                                + " this transaction has, and the cluster can't see such a deadlock. Take the lease before"
+                                + " the transaction begins, as @WithLease does, or name a wait time");
+    }
+
+    /** Explains that the session is at its limit, if this transaction has a part in that. Returns any other failure as it is. */
+    WhatnotException atTheLimit(WhatnotException failure) {
+        long count = failure.code() != ErrorCode.RESOURCE_EXHAUSTED
+                ? 0
+                : kept.stream().filter(lease -> !lease.isOpen()).count();
+        return count == 0
+                ? failure
+                : adding(
+                        failure,
+                        "This thread's transaction keeps " + count
+                                + " closed leases until it has ended. Commit more often,"
+                                + " or lock a prefix. If the leases protect nothing that it writes, take them from"
+                                + " namespace.releasingEarly()");
+    }
+
+    private static WhatnotException adding(WhatnotException failure, String advice) {
+        return Errors.of(
+                new Refused(failure.code(), failure.explanation() + ". " + advice, failure.detail()),
+                failure.outcome());
+    }
+
+    // ---- ending
+
+    /** Throws if the transaction must not commit. */
+    void beforeCommit() {
+        for (HeldLease lease : kept) {
+            if (!lease.isHeld()) {
+                throw new LeaseLostException(
+                        lease.reason(),
+                        "the lease on " + lease.targets()
+                                + " was lost before the commit, so the transaction is rolled back: " + lease.reason()
+                                + ". Repeat the transaction");
+            }
+        }
+    }
+
+    void ended(boolean hasCommitted) {
+        try {
+            if (hasCommitted) {
+                afterCommit.forEach(Runnable::run);
+            }
+        } finally {
+            Map<HeldLease, CompletableFuture<Void>> releases = new LinkedHashMap<>();
+            for (HeldLease lease : kept) {
+                if (lease.removeKeeper()) {
+                    releases.put(lease, lease.release());
+                }
+            }
+            releases.forEach(HeldLease::awaitRelease);
+        }
+    }
+}
