@@ -2,6 +2,7 @@ package io.whatnot.spring;
 
 import io.whatnot.cache.CoherentCache;
 import io.whatnot.client.Namespace;
+import io.whatnot.core.model.SubPath;
 import io.whatnot.spring.cache.GroupExpression;
 import io.whatnot.spring.tables.TableCaches;
 import java.time.Duration;
@@ -113,7 +114,7 @@ record CacheProperties(
         }
         // Caches are built at their first use, but a wrong option must stop the start.
         defaults.applyTo(CoherentCache.in(namespace, "/caches/*"), "whatnot.cache.defaults");
-        caches.keySet().forEach(name -> applyTo(name, CoherentCache.in(namespace, KeyPath.below("/caches", name))));
+        caches.keySet().forEach(name -> applyTo(name, CoherentCache.in(namespace, "/caches/" + SubPath.escape(name))));
         CoherentCacheManager manager = new CoherentCacheManager(namespace, cachesMax, this::applyTo);
         Options.set("whatnot.cache.waiting-max", waitingMax, manager::waitingMax);
         manager.storeByCopy(name -> isOn(name, Options::storeByCopy));

@@ -4,6 +4,7 @@ import io.whatnot.cache.CoherentCache;
 import io.whatnot.cache.internal.WaitLimit;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.internal.base.ClassPath;
+import io.whatnot.core.model.SubPath;
 import io.whatnot.spring.cache.Adapter;
 import io.whatnot.spring.cache.CacheAnnotations;
 import io.whatnot.spring.cache.NamedCache;
@@ -225,8 +226,8 @@ public final class CoherentCacheManager implements CacheManager, BeanFactoryAwar
 
     private CoherentCache<Object, ValueWrapper> build(String name) {
         try {
-            CoherentCache.Builder<Object> builder =
-                    CoherentCache.in(namespace, KeyPath.below("/caches", name)).keyText(new SpringKeyText(name));
+            CoherentCache.Builder<Object> builder = CoherentCache.in(namespace, "/caches/" + SubPath.escape(name))
+                    .keyText(new SpringKeyText(name));
             options.accept(name, builder);
             return builder.build();
         } catch (IllegalArgumentException e) {

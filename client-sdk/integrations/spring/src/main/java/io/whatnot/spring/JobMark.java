@@ -12,6 +12,7 @@ import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
+import io.whatnot.core.model.SubPath;
 import io.whatnot.core.model.Transaction;
 import io.whatnot.core.model.Value;
 import io.whatnot.spring.LeaseLockProvider.Expiry;
@@ -48,8 +49,8 @@ final class JobMark {
         this.namespace = namespace;
         this.expiry = expiry;
         this.lease = lease;
-        this.path = KeyPath.below("/shedlock", job);
-        this.atLeastPath = KeyPath.below("/shedlock/~at-least", job); // the name of a job has no plain ~
+        this.path = "/shedlock/" + SubPath.escape(job);
+        this.atLeastPath = "/shedlock/~at-least/" + SubPath.escape(job); // no escaped name begins with ~
         this.epoch = Revision.epochOf(lease.token().value());
     }
 

@@ -11,6 +11,7 @@ import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.Result;
 import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Scope;
+import io.whatnot.core.model.SubPath;
 import io.whatnot.core.model.WatchEvent;
 import io.whatnot.spring.LeaseLockProvider.Expiry;
 import java.time.Duration;
@@ -68,7 +69,7 @@ final class JobRun {
     static Optional<JobRun> start(Namespace namespace, Expiry expiry, LockConfiguration job, AtomicBoolean mayWatch)
             throws InterruptedException {
         String running =
-                KeyPath.below("/shedlock", job.getName()) + "/running"; // below the mark, which is then not pruned
+                "/shedlock/" + SubPath.escape(job.getName()) + "/running"; // below the mark, which is then not pruned
         String label = label(namespace.locks(running, Scope.ELEMENT).revision());
         Optional<LeaseContext> lease = namespace
                 .lease(running)

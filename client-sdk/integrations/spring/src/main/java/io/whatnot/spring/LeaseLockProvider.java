@@ -48,7 +48,7 @@ public final class LeaseLockProvider implements ExtensibleLockProvider {
 
     /** Locks in that namespace. Providers with different expiries exclude each other. */
     public LeaseLockProvider(Namespace namespace, Expiry expiry) {
-        this.namespace = namespace;
+        this.namespace = namespace.releasingEarly(); // ShedLock's locks know no transactions
         this.expiry = Objects.requireNonNull(expiry, "expiry must not be null");
     }
 

@@ -1,6 +1,7 @@
 package io.whatnot.spring;
 
 import io.whatnot.client.Namespace;
+import io.whatnot.core.model.SubPath;
 import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -36,14 +37,11 @@ public final class LeaseLockRegistry implements LockRegistry {
     }
 
     /**
-     * The lock of a key. Equal texts are the same lock, on all machines.
-     *
-     * @param key its text has 1 to 255 bytes; characters other than letters and digits count for three or more
-     * @throws io.whatnot.core.model.PathException if the text is empty or too long
+     * The lock of a key. Keys with equal texts are the same lock, on all machines. Any text will do: see {@link SubPath#escape}.
      */
     @Override
     public Lock obtain(Object key) {
-        String path = KeyPath.below("/locks", key.toString());
+        String path = "/locks/" + SubPath.escape(key.toString());
         return cached ? namespace.cachedLock(path) : namespace.lock(path);
     }
 }

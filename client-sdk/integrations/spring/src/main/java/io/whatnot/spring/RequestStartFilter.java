@@ -1,5 +1,6 @@
 package io.whatnot.spring;
 
+import io.whatnot.client.internal.base.Owners;
 import io.whatnot.spring.cache.RequestStart;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
@@ -11,8 +12,10 @@ import java.io.IOException;
 import org.springframework.core.Ordered;
 
 /**
- * Lets coherent caches store values while a session of JPA or Hibernate stays open for a whole web request. It notes when the request
- * began, so it must come before the filter that opens the session. The starter installs it; without Spring Boot, add it yourself.
+ * Tells Whatnot where a web request begins. The starter installs it; without Spring Boot, add it yourself, as the first filter.
+ *
+ * <p>The request becomes an owner of its own, so it can't enter a lease that an earlier request on its thread has handed on. And
+ * coherent caches can store values while a session of JPA or Hibernate stays open for the whole request.
  */
 public final class RequestStartFilter implements Filter, Ordered {
     /** For the servlet container. */
@@ -24,11 +27,16 @@ public final class RequestStartFilter implements Filter, Ordered {
     }
 
     @Override
-    @SuppressWarnings("try") // the resource is used through its thread
+    @SuppressWarnings("try") // the resources are used through their thread
     public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
             throws IOException, ServletException {
-        // A later dispatch gets the persistence context of the first.
-        try (RequestStart start = request.getDispatcherType() == DispatcherType.REQUEST ? new RequestStart() : null) {
+        if (request.getDispatcherType()
+                != DispatcherType.REQUEST) { // it gets the persistence context of the first dispatch
+            chain.doFilter(request, response);
+            return;
+        }
+        try (RequestStart start = new RequestStart();
+                Owners.Turn turn = Owners.beginTask()) {
             chain.doFilter(request, response);
         }
     }

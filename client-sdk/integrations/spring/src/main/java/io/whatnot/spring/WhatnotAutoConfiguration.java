@@ -43,6 +43,7 @@ import org.springframework.util.ClassUtils;
     PeersUrlProperties.class,
     CachedLeasesProperties.class
 })
+@EnableLeases
 public class WhatnotAutoConfiguration {
     /** For Spring. */
     public WhatnotAutoConfiguration() {}
@@ -131,6 +132,16 @@ public class WhatnotAutoConfiguration {
         whatnot.readiness().problem().ifPresent(problem -> details.put("notReady", problem));
         whatnot.liveness().problem().ifPresent(problem -> details.put("notLive", problem));
         return details;
+    }
+
+    /** Tells leases and caches where a web request begins. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "jakarta.servlet.Filter")
+    static class ForServlets {
+        @Bean
+        RequestStartFilter whatnotRequestStartFilter() {
+            return new RequestStartFilter();
+        }
     }
 
     /** Hibernate's second-level cache. */

@@ -107,16 +107,6 @@ public class WhatnotCacheAutoConfiguration {
         }
     }
 
-    /** Lets caches store values under {@code spring.jpa.open-in-view}. */
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "jakarta.servlet.Filter")
-    static class ForServlets {
-        @Bean
-        RequestStartFilter whatnotRequestStartFilter() {
-            return new RequestStartFilter();
-        }
-    }
-
     /** The manager. It has the name of Spring Boot's, which annotations may use. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = MODULE)

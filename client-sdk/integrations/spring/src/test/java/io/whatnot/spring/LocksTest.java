@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whatnot.client.Namespace;
 import io.whatnot.client.NamespaceManager;
-import io.whatnot.core.model.PathException;
 import io.whatnot.core.model.Scope;
 import io.whatnot.testing.LocalCluster;
 import io.whatnot.testing.LocalClusterExtension;
@@ -78,17 +77,16 @@ final class LocksTest {
     }
 
     @Test
-    void aKeyThatIsEmptyOrTooLongIsRefused() {
-        LeaseLockRegistry locks = new LeaseLockRegistry(a);
-        assertThatThrownBy(() -> locks.obtain("")).isInstanceOf(PathException.class);
-        assertThatThrownBy(() -> locks.obtain("x".repeat(256))).isInstanceOf(PathException.class);
-    }
-
-    @Test
-    void everyOtherTextIsAKeyWithALockOfItsOwn() {
+    void everyTextIsAKeyWithALockOfItsOwn() {
         LeaseLockRegistry locks = new LeaseLockRegistry(a);
         LeaseLockRegistry others = new LeaseLockRegistry(b);
         List<String> keys = List.of(
+                "",
+                "x".repeat(300),
+                "x".repeat(301),
+                "\u9501".repeat(29),
+                "\u044f".repeat(43),
+                "https://example.com/" + "a/".repeat(100),
                 ".",
                 "..",
                 "...",

@@ -39,6 +39,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -374,19 +375,26 @@ final class ShedLockTest {
 
     /** The first process's namespace, in which a blocking commit goes to the network, and then times out. */
     private Namespace withoutAnswers(Consumer<TransactionRequest> network) {
+        return wrapped(
+                a,
+                real -> proxy(TransactionRequest.class, (request, step, values) -> {
+                    if (step.getName().equals("commit")) {
+                        network.accept(real);
+                        throw new WhatnotException(ErrorCode.TIMEOUT, Outcome.UNKNOWN, "no answer");
+                    }
+                    Object result = step.invoke(real, values);
+                    return result instanceof TransactionRequest ? request : result;
+                }));
+    }
+
+    /** A namespace whose transactions, and those of its views, go through the wrapper. */
+    private static Namespace wrapped(Namespace real, UnaryOperator<TransactionRequest> wrapper) {
         return proxy(Namespace.class, (namespace, call, arguments) -> {
-            Object made = call.invoke(a, arguments);
-            if (!(made instanceof TransactionRequest real)) {
-                return made;
+            Object made = call.invoke(real, arguments);
+            if (made instanceof Namespace view) {
+                return wrapped(view, wrapper);
             }
-            return proxy(TransactionRequest.class, (request, step, values) -> {
-                if (step.getName().equals("commit")) {
-                    network.accept(real);
-                    throw new WhatnotException(ErrorCode.TIMEOUT, Outcome.UNKNOWN, "no answer");
-                }
-                Object result = step.invoke(real, values);
-                return result instanceof TransactionRequest ? request : result;
-            });
+            return made instanceof TransactionRequest request ? wrapper.apply(request) : made;
         });
     }
 
@@ -394,10 +402,7 @@ final class ShedLockTest {
     @ParameterizedTest
     @EnumSource
     void anApplicationThatMayNotDeleteStillUnlocks(Expiry expiry) {
-        Namespace limited = proxy(Namespace.class, (namespace, call, arguments) -> {
-            Object made = call.invoke(a, arguments);
-            return made instanceof TransactionRequest real ? refusingDeletes(real) : made;
-        });
+        Namespace limited = wrapped(a, ShedLockTest::refusingDeletes);
         new LeaseLockProvider(limited, expiry)
                 .lock(job(ofHours(5), ZERO))
                 .orElseThrow()

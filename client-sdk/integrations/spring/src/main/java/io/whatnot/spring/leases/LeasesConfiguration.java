@@ -1,0 +1,65 @@
+package io.whatnot.spring.leases;
+
+import org.springframework.aop.config.AopConfigUtils;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
+import org.springframework.context.annotation.Role;
+import org.springframework.core.type.AnnotationMetadata;
+
+/** The beans behind the two annotations, for the starter and for {@code @EnableLeases}. */
+@Configuration(proxyBeanMethods = false)
+@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+@Import(LeasesConfiguration.Registrar.class)
+public class LeasesConfiguration {
+    /** For Spring. */
+    public LeasesConfiguration() {}
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static AnnotatedBeans whatnotAnnotatedBeans(ConfigurableListableBeanFactory beans) {
+        return new AnnotatedBeans(beans);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static LeaseAdvisor whatnotLeaseAdvisor(AnnotatedBeans annotated, ConfigurableListableBeanFactory beans) {
+        return new LeaseAdvisor(annotated, beans);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static JobScheduling.Installer whatnotJobSchedulingInstaller() {
+        return new JobScheduling.Installer();
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static TaskOwners whatnotTaskOwners() {
+        return new TaskOwners();
+    }
+
+    /** Declares a bean whose constructor takes the ones above. */
+    static void declare(BeanDefinitionRegistry registry, String name, Class<?> type) {
+        RootBeanDefinition bean = new RootBeanDefinition(type);
+        bean.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
+        bean.setAutowireMode(RootBeanDefinition.AUTOWIRE_CONSTRUCTOR);
+        registry.registerBeanDefinition(name, bean);
+    }
+
+    /** Declares what a {@code @Bean} method can't without Spring Boot's conditions. */
+    static final class Registrar implements ImportBeanDefinitionRegistrar {
+        @Override
+        public void registerBeanDefinitions(AnnotationMetadata importer, BeanDefinitionRegistry registry) {
+            AopConfigUtils.registerAutoProxyCreatorIfNecessary(registry);
+            if (OldEntities.HAS_TRANSACTIONS) {
+                declare(registry, "whatnotTransactionWatch", TransactionWatch.class);
+            }
+        }
+    }
+}

@@ -1,0 +1,298 @@
+package io.whatnot.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.whatnot.client.Namespace;
+import io.whatnot.client.NamespaceManager;
+import io.whatnot.core.model.Scope;
+import io.whatnot.testing.LocalCluster;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
+
+/** Instances whose schedulers have one thread, and fire when the test says so. */
+@Timeout(60)
+final class RunOnceTest {
+    private static final ConditionFactory SOON =
+            await().atMost(Duration.ofSeconds(30)).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5));
+    private static final Instant START = Instant.parse("2025-03-28T09:20:00Z");
+    private static final Instant TEN = Instant.parse("2025-03-28T10:00:00Z");
+
+    private final LocalCluster cluster = new LocalCluster();
+    private final Namespace observer = cluster.client("observer").namespace("shop");
+    private final List<Instance> instances = new ArrayList<>();
+    private final BlockingQueue<String> runs = new LinkedBlockingQueue<>();
+    private final CountDownLatch mayEnd = new CountDownLatch(1);
+
+    @EnableLeases
+    @EnableScheduling
+    static class Application {}
+
+    /** What the job of an instance does. */
+    record Work(Consumer<Instant> at) {}
+
+    static class Jobs {
+        final Work work;
+
+        Jobs(Work work) {
+            this.work = work;
+        }
+    }
+
+    static class Hourly extends Jobs {
+        Hourly(Work work) {
+            super(work);
+        }
+
+        @RunOnce("/job")
+        @Scheduled(cron = "0 0 * * * *")
+        void run() {
+            work.at.accept(Current.scheduledTime());
+        }
+    }
+
+    static class InLondon extends Jobs {
+        InLondon(Work work) {
+            super(work);
+        }
+
+        @RunOnce
+        @Scheduled(cron = "@midnight", zone = "Europe/London")
+        void run() {
+            work.at.accept(Current.scheduledTime());
+        }
+    }
+
+    static class AtARate extends Jobs {
+        AtARate(Work work) {
+            super(work);
+        }
+
+        @RunOnce("/job")
+        @Scheduled(fixedRateString = "${rate:1}", timeUnit = TimeUnit.HOURS)
+        void run() {
+            work.at.accept(Current.scheduledTime());
+        }
+    }
+
+    static class Often extends Jobs {
+        Often(Work work) {
+            super(work);
+        }
+
+        @RunOnce
+        @Scheduled(fixedRate = 20, scheduler = "chosen")
+        void run() {
+            work.at.accept(Current.scheduledTime());
+        }
+    }
+
+    private final class Instance {
+        final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+        final ManualScheduler scheduler;
+        final NamespaceManager client;
+
+        Instance(String name, Class<?> jobs, Instant now, Runnable body) {
+            this.client = cluster.client(name);
+            this.scheduler = new ManualScheduler(now);
+            context.register(Application.class, jobs);
+            context.registerBean(Namespace.class, () -> client.namespace("shop"));
+            context.registerBean(TaskScheduler.class, () -> scheduler);
+            context.registerBean(
+                    Work.class,
+                    () -> new Work(due -> {
+                        runs.add(name + " " + due);
+                        body.run();
+                    }));
+            context.refresh();
+            instances.add(this);
+        }
+    }
+
+    @AfterEach
+    void close() {
+        mayEnd.countDown();
+        instances.forEach(instance -> instance.context.close());
+        cluster.close();
+    }
+
+    @Test
+    void eachFiringRunsOnceAndKnowsItsTimeHoweverEarlyOrLateItComes() throws Exception {
+        Instance a = new Instance("a", Hourly.class, START, () -> {});
+        Instance b = new Instance("b", Hourly.class, START, () -> {});
+
+        for (int hour = 0; hour < 4; hour++) {
+            Instant due = TEN.plus(Duration.ofHours(hour));
+            Instance first = hour % 2 == 0 ? a : b;
+            first.scheduler.fire(Duration.ofMillis(hour < 2 ? -300 : 2_400_000));
+            assertThat(runs.take()).isEqualTo((first == a ? "a " : "b ") + due);
+            (first == a ? b : a).scheduler.fire(Duration.ofSeconds(1));
+            awaitRecord("/job", due);
+        }
+        assertThat(runs).isEmpty();
+    }
+
+    @Test
+    void noDayIsSkippedWhenSummerTimeBegins() throws Exception {
+        Instance a = new Instance("a", InLondon.class, START, () -> {});
+
+        for (LocalDate day = LocalDate.parse("2025-03-29"); day.getMonthValue() == 3; day = day.plusDays(1)) {
+            a.scheduler.fire(Duration.ZERO);
+            assertThat(runs.take())
+                    .isEqualTo(
+                            "a " + day.atStartOfDay(ZoneId.of("Europe/London")).toInstant());
+        }
+        awaitRecord("/jobs/io.whatnot.spring.RunOnceTest%24InLondon.run", Instant.parse("2025-03-30T23:00:00Z"));
+    }
+
+    @Test
+    void aFixedRateFollowsTheClockSoARestartRepeatsNoRun() throws Exception {
+        Instance a = new Instance("a", AtARate.class, START, () -> {});
+        assertThat(a.scheduler.planned()).isEqualTo(TEN);
+        a.scheduler.fire(Duration.ofMillis(-300));
+        assertThat(runs.take()).isEqualTo("a " + TEN);
+
+        Instance restarted = new Instance("b", AtARate.class, TEN.plusSeconds(5), () -> {});
+
+        assertThat(restarted.scheduler.planned())
+                .isEqualTo(TEN.plusSeconds(3_600))
+                .isEqualTo(a.scheduler.planned());
+    }
+
+    @Test
+    void anotherInstanceRunsWhatHasFailed() throws Exception {
+        Instance a = new Instance("a", Hourly.class, START, () -> {
+            awaitEnd();
+            throw new IllegalStateException("no paper");
+        });
+        Instance b = standBy(a);
+
+        mayEnd.countDown();
+
+        assertThat(runs.take()).isEqualTo("b " + TEN);
+        assertThat(a.scheduler.failures.take()).hasMessage("no paper");
+        awaitRecord("/job", TEN);
+        assertThat(b.scheduler.failures).isEmpty();
+    }
+
+    @Test
+    void anotherInstanceTakesOverFromOneThatHasDiedAndThenMakesUpTheNewestFiring() throws Exception {
+        Instance a = new Instance("a", Hourly.class, START, this::awaitEnd);
+        Instance b = standBy(a);
+        b.scheduler.fire(Duration.ZERO);
+        b.scheduler.fire(Duration.ZERO);
+
+        cluster.expire(a.client);
+
+        assertThat(List.of(runs.take(), runs.take())).containsExactly("b " + TEN, "b " + TEN.plusSeconds(7_200));
+    }
+
+    @Test
+    void anInstanceThatWaitsHasAFreeSchedulerAndStopsAtOnce() throws Exception {
+        Instance b = standBy(new Instance("a", Hourly.class, START, this::awaitEnd));
+
+        CompletableFuture<Boolean> otherTask = new CompletableFuture<>();
+        b.scheduler.execute(() -> otherTask.complete(true));
+        assertThat(otherTask.get()).isTrue();
+
+        b.context.close();
+        SOON.until(() -> observer.locks("/job", Scope.ELEMENT).waiting().isEmpty());
+    }
+
+    @Test
+    void anInstanceWhoseSchedulerIsBusyLeavesTheJobToAnother() throws Exception {
+        Instance a = new Instance("a", Hourly.class, START, () -> {});
+        Instance b = new Instance("b", Hourly.class, START, () -> {});
+        a.scheduler.execute(this::awaitEnd);
+
+        a.scheduler.fire(Duration.ZERO);
+        SOON.until(() -> a.scheduler.getScheduledThreadPoolExecutor().getQueue().size() == 1);
+        b.scheduler.fire(Duration.ZERO);
+
+        assertThat(runs.take()).isEqualTo("b " + TEN);
+    }
+
+    @Test
+    void aFiringInAnOutageRunsAfterItAndDoesNotBlockTheScheduler() throws Exception {
+        Instance a = new Instance("a", Hourly.class, START, () -> {});
+        cluster.partition(a.client);
+
+        a.scheduler.fire(Duration.ZERO);
+        cluster.pass(Duration.ofSeconds(40));
+        assertThat(a.scheduler.submit(() -> runs.size()).get()).isZero();
+        cluster.heal(a.client);
+
+        assertThat(runs.take()).isEqualTo("a " + TEN);
+    }
+
+    @Test
+    void itRunsOnTheChosenSchedulerAlsoIfThatHasAThreadForEachTask() {
+        List<Instant> times = new CopyOnWriteArrayList<>();
+        List<String> threads = new CopyOnWriteArrayList<>();
+        try (var context = new AnnotationConfigApplicationContext()) {
+            SimpleAsyncTaskScheduler chosen = new SimpleAsyncTaskScheduler();
+            chosen.setThreadNamePrefix("chosen-");
+            context.register(Application.class, Often.class);
+            context.registerBean(Namespace.class, () -> observer);
+            context.registerBean("chosen", TaskScheduler.class, () -> chosen);
+            context.registerBean("taskScheduler", TaskScheduler.class, () -> new ManualScheduler(START));
+            context.registerBean(
+                    Work.class,
+                    () -> new Work(due -> {
+                        threads.add(Thread.currentThread().getName());
+                        times.add(due);
+                    }));
+            context.refresh();
+
+            SOON.until(() -> times.size() >= 10);
+            assertThatThrownBy(context.getBean(Often.class)::run)
+                    .hasMessageContaining("A direct call has no scheduled time");
+        }
+        assertThat(times).isSorted().doesNotHaveDuplicates().allMatch(due -> due.toEpochMilli() % 20 == 0);
+        assertThat(threads).allMatch(name -> name.startsWith("chosen-"));
+    }
+
+    /** Lets an instance begin the job of ten o'clock, and returns another that waits for it. */
+    private Instance standBy(Instance running) throws Exception {
+        running.scheduler.fire(Duration.ZERO);
+        assertThat(runs.take()).isEqualTo("a " + TEN);
+        Instance b = new Instance("b", Hourly.class, START, () -> {});
+        b.scheduler.fire(Duration.ZERO);
+        SOON.until(() -> observer.locks("/job", Scope.ELEMENT).waiting().size() == 1);
+        return b;
+    }
+
+    private void awaitEnd() {
+        try {
+            mayEnd.await();
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private void awaitRecord(String path, Instant due) {
+        SOON.untilAsserted(() ->
+                assertThat(observer.get(path).map(job -> job.value().text())).contains(due.toString()));
+    }
+}
