@@ -320,13 +320,8 @@ final class CachingTest {
         }
 
         @Test
-        void anyShortTextIsANameAndTheirNumberIsBounded() {
-            for (String name : List.of("", "x".repeat(256))) {
-                assertThatThrownBy(() -> a.caches.getCache(name))
-                        .isInstanceOf(IllegalArgumentException.class)
-                        .hasMessageStartingWith("the cache \"" + name + "\" can't be created");
-            }
-            List<String> names = List.of("a/b c", "..", "*");
+        void anyTextIsANameAndTheirNumberIsBounded() {
+            List<String> names = List.of("", "..", "a/b c*" + "x".repeat(256));
             for (String name : names) {
                 assertThat(a.caches.getCache(name).get(KEY, () -> name)).isEqualTo(name);
                 b.caches.getCache(name).evict(KEY);

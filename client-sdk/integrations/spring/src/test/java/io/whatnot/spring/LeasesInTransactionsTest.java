@@ -178,6 +178,36 @@ final class LeasesInTransactionsTest {
         assertThat(isFree()).isTrue();
     }
 
+    @Test
+    void itGetsItsReleasedPermitBackInAnyFormAndWithAnyLabel() throws Exception {
+        TransactionStatus transaction = begin(PROPAGATION_REQUIRED);
+        for (int i = 0; i < 2; i++) {
+            Form.SEMAPHORE.use.around(shop, this::sell);
+            shop.pool(PATH)
+                    .claim(1)
+                    .label("order " + i)
+                    .tryAcquire()
+                    .orElseThrow()
+                    .close();
+        }
+
+        transactions.commit(transaction);
+        assertThat(isFree()).isTrue();
+    }
+
+    @Test
+    void aWaitForItsOwnReleasedPermitsNamesTheOption() throws Exception {
+        shop.pool("/two").create(2);
+        TransactionStatus transaction = begin(PROPAGATION_REQUIRED);
+        shop.pool("/two").claim(1).acquire().close();
+
+        assertThatThrownBy(() ->
+                        shop.pool("/two").claim(2).waitTimeout(Duration.ZERO).acquire())
+                .isInstanceOf(LockTimeoutException.class)
+                .hasMessageContainingAll("keeps 1 closed", "releasingEarly()");
+        transactions.rollback(transaction);
+    }
+
     @ParameterizedTest
     @EnumSource
     void eachOfTwoTransactionsKeepsItsOwn(Form form) throws Exception {

@@ -91,7 +91,8 @@ final class BlockingAsk {
         try {
             return again == null ? ask(command, await) : renewed(again, await);
         } catch (WhatnotException e) {
-            throw transaction.atTheLimit(request.waitTimeout() == null ? DatabaseTransaction.afterDefaultWait(e) : e);
+            throw transaction.atTheLimit(
+                    command, request.waitTimeout() == null ? DatabaseTransaction.afterDefaultWait(e) : e);
         }
     }
 

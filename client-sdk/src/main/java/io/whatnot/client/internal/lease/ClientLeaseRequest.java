@@ -168,9 +168,15 @@ public record ClientLeaseRequest(
                 source.namespace(), targets, Durations.millis(ttl), waitMillis, label, isCached, 0);
     }
 
-    /** Equal for the requests of this owner that differ only in how they wait. */
+    /**
+     * Equal for the requests of this owner that differ only in how they wait. Claims are not reentrant, so theirs is also equal for
+     * other owners and labels.
+     */
     DatabaseTransaction.Request sameAs(String user) {
-        return new DatabaseTransaction.Request(source.keeper(), command(Duration.ZERO), user);
+        LeaseCommand.Acquire command = command(Duration.ZERO);
+        return command.isClaim()
+                ? new DatabaseTransaction.Request(source.keeper(), label("").command(Duration.ZERO), "")
+                : new DatabaseTransaction.Request(source.keeper(), command, user);
     }
 
     LeaseAsk ask(LeaseCommand.Acquire command, String user) {

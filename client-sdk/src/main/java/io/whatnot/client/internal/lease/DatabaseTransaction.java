@@ -118,19 +118,26 @@ public final class DatabaseTransaction {
                                 + " the transaction begins, as @WithLease does, or name a wait time");
     }
 
-    /** Explains that the session is at its limit, if this transaction has a part in that. Returns any other failure as it is. */
-    WhatnotException atTheLimit(WhatnotException failure) {
-        long count = failure.code() != ErrorCode.RESOURCE_EXHAUSTED
+    /**
+     * Explains that the session is at its limit, or that a pool is full, if this transaction may have a part in that. Returns any other
+     * failure as it is.
+     */
+    WhatnotException atTheLimit(LeaseCommand.Acquire request, WhatnotException failure) {
+        boolean lacksSlots =
+                request.isClaim() && (failure.code() == ErrorCode.LOCK_TIMEOUT || failure.code() == ErrorCode.DEADLOCK);
+        long count = !lacksSlots && failure.code() != ErrorCode.RESOURCE_EXHAUSTED
                 ? 0
-                : kept.stream().filter(lease -> !lease.isOpen()).count();
+                : kept.stream()
+                        .filter(lease -> !lease.isOpen() && (!lacksSlots || lease instanceof ClientClaim))
+                        .count();
         return count == 0
                 ? failure
                 : adding(
                         failure,
-                        "This thread's transaction keeps " + count
-                                + " closed leases until it has ended. Commit more often,"
-                                + " or lock a prefix. If the leases protect nothing that it writes, take them from"
-                                + " namespace.releasingEarly()");
+                        "This thread's transaction keeps " + count + " closed " + (lacksSlots ? "claims" : "leases")
+                                + " until it has ended. Commit more often, or "
+                                + (lacksSlots ? "claim all slots at once" : "lock a prefix")
+                                + ". If they protect nothing that it writes, take them from namespace.releasingEarly()");
     }
 
     private static WhatnotException adding(WhatnotException failure, String advice) {

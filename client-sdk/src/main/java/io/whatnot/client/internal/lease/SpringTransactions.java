@@ -2,7 +2,6 @@ package io.whatnot.client.internal.lease;
 
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionTimedOutException;
@@ -57,7 +56,7 @@ final class SpringTransactions {
     private static final class Ending implements TransactionSynchronization {
         final DatabaseTransaction transaction;
         /** The number of tasks that the transaction had at each savepoint. Those from before its first lease are missing. */
-        private final Map<Object, Integer> tasksAt = new IdentityHashMap<>(0);
+        private final IdentityHashMap<Object, Integer> tasksAt = new IdentityHashMap<>(0);
 
         Ending(DatabaseTransaction transaction) {
             this.transaction = transaction;

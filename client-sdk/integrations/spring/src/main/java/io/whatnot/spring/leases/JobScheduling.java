@@ -28,7 +28,6 @@ import org.springframework.scheduling.config.OneTimeTask;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.config.Task;
-import org.springframework.scheduling.config.TaskManagementConfigUtils;
 import org.springframework.scheduling.config.TriggerTask;
 import org.springframework.util.ClassUtils;
 
@@ -37,8 +36,6 @@ import org.springframework.util.ClassUtils;
  * scheduled time, and a fixed rate needs another trigger. Spring still reads the annotation, and starts and cancels the task.
  */
 public final class JobScheduling extends ScheduledAnnotationBeanPostProcessor {
-    private static final String BEAN = TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME;
-
     private final Registrar registrar;
     private final AnnotatedBeans annotated;
     private final ConfigurableListableBeanFactory beans;
@@ -207,17 +204,19 @@ public final class JobScheduling extends ScheduledAnnotationBeanPostProcessor {
 
     /** Puts this processor in the place of the one that {@code @EnableScheduling} declares. */
     public static final class Installer implements BeanFactoryPostProcessor {
+        private static final String DECLARER = SchedulingConfiguration.class.getName();
+
         Installer() {}
 
         @Override
         public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
-            if (beans instanceof BeanDefinitionRegistry registry
-                    && registry.containsBeanDefinition(BEAN)
-                    && SchedulingConfiguration.class
-                            .getName()
-                            .equals(registry.getBeanDefinition(BEAN).getFactoryBeanName())) {
-                registry.removeBeanDefinition(BEAN);
-                LeasesConfiguration.declare(registry, BEAN, JobScheduling.class);
+            if (beans instanceof BeanDefinitionRegistry registry) {
+                for (String name : registry.getBeanDefinitionNames()) { // its name depends on Spring's version
+                    if (DECLARER.equals(registry.getBeanDefinition(name).getFactoryBeanName())) {
+                        registry.removeBeanDefinition(name);
+                        LeasesConfiguration.declare(registry, name, JobScheduling.class);
+                    }
+                }
             }
         }
     }
