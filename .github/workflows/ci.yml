@@ -20,7 +20,7 @@ jobs:
           - verify lint tutorial-lint api
           - slow-tests simulation latest-release compatibility
           - faults faults-etcd faults-elastic faults-fence etcd etcd-clients
-          - hibernate jpa-caches jdbc-peers
+          - hibernate jpa-caches sales jdbc-peers
           - samples quickstart tutorial release
     steps:
       - uses: actions/checkout@v4

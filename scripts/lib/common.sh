@@ -166,6 +166,15 @@ class_path() {
   fi
 }
 
+# Prints the folder of the newest JDK beside the current one.
+newest_jdk() {
+  local this javac
+  this=$(dirname "$(dirname "$(readlink -f "$java")")")
+  for javac in "$(dirname "$this")"/*/bin/javac; do
+    echo "$("$javac" -version 2>&1 | sed 's/[^0-9]*\([0-9]*\).*/\1/') $(dirname "$(dirname "$javac")")"
+  done | sort -n | tail -1 | cut -d' ' -f2-
+}
+
 # Java starts faster with an archive of classes. Our archive contains the classes of the JDK and the libraries, so it stays valid when
 # our own code changes. This is the file for the current JDK and libraries.
 class_data() {

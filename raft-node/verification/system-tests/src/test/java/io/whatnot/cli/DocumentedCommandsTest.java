@@ -51,6 +51,7 @@ final class DocumentedCommandsTest {
             Map.entry("scripts/checks/apiserver", "needs the programs of Kubernetes"),
             Map.entry("scripts/checks/hibernate", "needs PostgreSQL and MariaDB; CI runs it"),
             Map.entry("scripts/checks/jpa-caches", "needs PostgreSQL; CI runs a part of it"),
+            Map.entry("scripts/checks/sales", "needs PostgreSQL and MariaDB; CI runs it"),
             Map.entry("scripts/checks/jdbc-peers", "needs PostgreSQL and MariaDB; CI runs it"),
             Map.entry("scripts/checks/dns", "runs for minutes"),
             Map.entry("scripts/checks/elastic", "runs for minutes"),
