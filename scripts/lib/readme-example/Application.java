@@ -1,8 +1,8 @@
 package shop;
 
-import io.whatnot.client.Namespace;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
+import io.whatnot.spring.Current;
+import io.whatnot.spring.RunOnce;
+import io.whatnot.spring.WithLease;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -13,6 +13,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Service;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
@@ -31,13 +32,8 @@ public class Application {
     }
 
     @GetMapping("/sell")
-    void sell() throws Exception {
+    void sell() {
         shop.sell(1);
-    }
-
-    @GetMapping("/report")
-    void report() throws Exception {
-        shop.report();
     }
 
     @GetMapping("/price")

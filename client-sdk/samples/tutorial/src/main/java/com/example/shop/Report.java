@@ -1,7 +1,7 @@
 package com.example.shop;
 
-import io.whatnot.client.Namespace;
-import java.time.Instant;
+import io.whatnot.spring.Current;
+import io.whatnot.spring.RunOnce;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -12,15 +12,9 @@ import org.springframework.stereotype.Component;
 class Report {
     private static final Logger LOG = LoggerFactory.getLogger(Report.class);
 
-    private final Namespace shop;
-
-    Report(Namespace shop) {
-        this.shop = shop;
-    }
-
+    @RunOnce
     @Scheduled(cron = "*/5 * * * * *")
-    void write() throws Exception {
-        Instant due = Instant.ofEpochSecond(Instant.now().getEpochSecond() / 5 * 5);
-        shop.runOnce("/jobs/report", due, lease -> LOG.info("Report for {}", due));
+    void write() {
+        LOG.info("Report for {}", Current.scheduledTime());
     }
 }

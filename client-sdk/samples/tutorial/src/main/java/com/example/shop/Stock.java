@@ -3,8 +3,10 @@ package com.example.shop;
 import io.whatnot.client.Namespace;
 import io.whatnot.client.Put;
 import io.whatnot.core.model.Value;
-import java.time.Duration;
+import io.whatnot.spring.Current;
+import io.whatnot.spring.WithLease;
 import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
@@ -22,11 +24,11 @@ class Stock {
     }
 
     @PostMapping("/sell")
-    void sell(@RequestParam String customer) throws Exception {
-        shop.lease("/stock").waitTimeout(Duration.ofSeconds(30)).call(lease -> {
-            database.sql("update product set stock = ?").param(left() - 1).update();
-            return shop.put("/stock", Value.of(customer), Put.with().lease(lease));
-        });
+    @WithLease(value = "/stock", waitTimeout = "30s")
+    @Transactional
+    void sell(@RequestParam String customer) throws InterruptedException {
+        database.sql("update product set stock = ?").param(left() - 1).update();
+        shop.put("/stock", Value.of(customer), Put.with().lease(Current.lease()));
     }
 
     @GetMapping("/stock")
