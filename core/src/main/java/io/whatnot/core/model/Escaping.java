@@ -19,10 +19,22 @@ final class Escaping {
         String encoded = switch (text) {
             case "" -> "%";
             case ".", ".." -> text.replace(".", "%2E");
-            default -> text.codePoints().mapToObj(Escaping::encode).collect(Collectors.joining());
+            default ->
+                hasSurrogate(text)
+                        ? text.codePoints().mapToObj(Escaping::encode).collect(Collectors.joining())
+                        : URLEncoder.encode(text, StandardCharsets.UTF_8);
         };
         // No encoded text has a plain ~, so none equals a shortened one.
         return encoded.length() <= SubPath.BYTES_MAX ? encoded : encoded.substring(0, KEPT) + "~" + sha256(encoded);
+    }
+
+    private static boolean hasSurrogate(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Half of a surrogate pair is no character, and would become a question mark. */

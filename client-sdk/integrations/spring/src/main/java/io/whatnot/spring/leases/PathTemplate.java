@@ -5,6 +5,7 @@ import io.whatnot.core.model.SubPath;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.temporal.Temporal;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
@@ -17,6 +18,7 @@ import org.springframework.expression.EvaluationException;
 import org.springframework.expression.Expression;
 import org.springframework.expression.ParserContext;
 import org.springframework.expression.common.CompositeStringExpression;
+import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.expression.spel.support.StandardEvaluationContext;
@@ -39,6 +41,8 @@ final class PathTemplate {
     private final AnnotatedMethod method;
     private final List<Expression> parts;
     private final Arguments arguments;
+    /** The parts that are only an argument, with its index. They need no evaluation. */
+    private final IdentityHashMap<Expression, Integer> plainArguments = new IdentityHashMap<>();
     /** Keeps what Spring has found by reflection, for all calls. */
     private final StandardEvaluationContext shared = new StandardEvaluationContext();
 
@@ -62,6 +66,10 @@ final class PathTemplate {
             if (type != null && !type.isInterface() && !isName(type)) {
                 throw new IllegalArgumentException(noName(expression, type));
             }
+            if (expression.getAST() instanceof VariableReference variable) {
+                plainArguments.put(
+                        part, arguments.indexOf(variable.toStringAST().substring(1)));
+            }
         } else if (part.getExpressionString().matches("(?s).*[#{}].*")) {
             throw new IllegalArgumentException(
                     "the path \"" + template + "\" has #, { or } outside of an expression, so all calls"
@@ -70,6 +78,20 @@ final class PathTemplate {
     }
 
     AbsolutePath fill(@Nullable Object[] values) {
+        try {
+            return path(expression -> SubPath.escape(name(expression, valueOf(expression, values)))
+                    .name());
+        } catch (IllegalArgumentException | EvaluationException e) {
+            throw new IllegalArgumentException(
+                    "the call of " + method.name() + " has no path for \"" + template + "\": " + e.getMessage(), e);
+        }
+    }
+
+    private @Nullable Object valueOf(SpelExpression expression, @Nullable Object[] values) {
+        Integer index = plainArguments.get(expression);
+        if (index != null) {
+            return values[index];
+        }
         StandardEvaluationContext context = new StandardEvaluationContext() {
             @Override
             public @Nullable Object lookupVariable(String name) {
@@ -77,13 +99,7 @@ final class PathTemplate {
             }
         };
         shared.applyDelegatesTo(context);
-        try {
-            return path(expression -> SubPath.escape(name(expression, expression.getValue(context)))
-                    .name());
-        } catch (IllegalArgumentException | EvaluationException e) {
-            throw new IllegalArgumentException(
-                    "the call of " + method.name() + " has no path for \"" + template + "\": " + e.getMessage(), e);
-        }
+        return expression.getValue(context);
     }
 
     private AbsolutePath path(Function<SpelExpression, String> escaped) {
