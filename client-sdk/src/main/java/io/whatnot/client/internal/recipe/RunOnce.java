@@ -25,7 +25,7 @@ public record RunOnce(RecipeContext recipes, Namespace namespace, AbsolutePath p
     /** A time counts as future beyond this margin, which covers early timers and clocks that differ. */
     private static final Duration MARGIN = Duration.ofMinutes(5);
 
-    /** @param transaction the transaction that keeps the lease, and whose commit makes the run count */
+    /** Returns whether the job has run here. A transaction keeps the lease, and only its commit makes the run count. */
     public boolean run(Instant due, LeaseTask job, @Nullable DatabaseTransaction transaction) throws Exception {
         Objects.requireNonNull(due, "due must not be null");
         Objects.requireNonNull(job, "job must not be null");

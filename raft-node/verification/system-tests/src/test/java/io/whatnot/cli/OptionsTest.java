@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
@@ -302,9 +303,11 @@ final class OptionsTest {
         } catch (IllegalArgumentException e) {
             return REFUSED;
         } catch (WhatnotException | CommandFailure e) {
-            return e.getMessage().split(":", 2)[0];
+            return String.valueOf(e.getMessage()).split(":", 2)[0];
         } catch (ExecutionException e) {
-            return ((WhatnotException) e.getCause()).code().name();
+            return ((WhatnotException) Objects.requireNonNull(e.getCause()))
+                    .code()
+                    .name();
         }
     }
 

@@ -7,6 +7,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -89,7 +90,7 @@ public final class AnnotatedBeans implements BeanPostProcessor, SmartInitializin
     @Override
     public void afterSingletonsInstantiated() {
         if (annotated != null) {
-            namespace.get();
+            Objects.requireNonNull(namespace.get());
         }
     }
 

@@ -159,6 +159,7 @@ public final class JobScheduling extends ScheduledAnnotationBeanPostProcessor {
         record Reading(Declared declared, String scheduler) {}
 
         /** The job whose annotation this thread reads. */
+        @SuppressWarnings("ThreadLocalUsage") // each use removes its value
         final ThreadLocal<@Nullable Reading> reading = new ThreadLocal<>();
 
         @Override

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -113,7 +114,9 @@ final class LeasedMethod {
         }
         OldEntities.refuse(method, targets);
         try {
-            return request(targets).call(lease -> proceed(invocation, lease));
+            return request(targets)
+                    .call(lease -> Optional.ofNullable(proceed(invocation, lease)))
+                    .orElse(null);
         } catch (InterruptedException e) {
             if (ReflectionUtils.declaresException(invocation.getMethod(), InterruptedException.class)) {
                 throw e;
