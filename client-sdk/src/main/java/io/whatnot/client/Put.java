@@ -4,6 +4,7 @@ import io.whatnot.core.model.ElementCommand.Condition;
 import io.whatnot.core.model.LeaseId;
 import io.whatnot.core.model.Revision;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +65,7 @@ public final class Put {
      * client checks those: see docs/applications/caching.md#cached-leases.
      */
     public Put lease(LeaseId id) {
-        return under(null, id);
+        return under(null, Objects.requireNonNull(id, "id must not be null"));
     }
 
     private Put under(@Nullable LeaseContext named, LeaseId id) {

@@ -11,7 +11,7 @@ public interface WatchRequest {
     /** Delivers only these types of changes; default: all. */
     WatchRequest changes(Change... changes);
 
-    /** First delivers the matching elements, and then all later events. */
+    /** First delivers the matching elements, and then all later events. A lambda can't take elements, and gets a gap if there are any. */
     WatchRequest initialState();
 
     /**

@@ -124,6 +124,17 @@ final class WatchRecoveryTest {
     }
 
     @Test
+    void aLambdaGetsAGapForTheFirstStateToo() {
+        List<Change> changes = new ArrayList<>();
+        ns.watch("/a").initialState().start((at, events) -> events.forEach(event -> changes.add(event.change())));
+
+        SubtreeCacheTest.state(a.watch(), 7, "/a");
+        steps.runAll();
+
+        assertThat(changes).containsExactly(Change.GAP);
+    }
+
+    @Test
     void aWatchReadsTheStateOfANewClusterAlthoughItsRevisionsAreLower() {
         WatchSubscription watch = start();
         a.watch().events(51, "/a");

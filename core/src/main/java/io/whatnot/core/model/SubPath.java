@@ -2,6 +2,7 @@ package io.whatnot.core.model;
 
 import io.whatnot.core.model.PathException.Rule;
 import java.net.URLEncoder;
+import java.util.Objects;
 
 /**
  * One section of a path: 1 to 255 bytes of valid UTF-8 without {@code /} or control characters, neither {@code .} nor
@@ -40,7 +41,7 @@ public record SubPath(String name) implements Comparable<SubPath> {
      * {@code ~} and its SHA-256.
      */
     public static SubPath escape(String text) {
-        return new SubPath(Escaping.section(text));
+        return new SubPath(Escaping.section(Objects.requireNonNull(text, "text must not be null")));
     }
 
     /** Compares section names by code point, which is also the order of their UTF-8 bytes. */

@@ -49,6 +49,7 @@ final class HandedLeasesTest {
     }
 
     @Test
+    @SuppressWarnings("NullAway") // the filter only passes the response on
     void theNextRequestOnTheThreadIsAnotherOwner() {
         ServletRequest request = (ServletRequest) Proxy.newProxyInstance(
                 getClass().getClassLoader(),

@@ -195,6 +195,36 @@ final class LeasesInTransactionsTest {
         assertThat(isFree()).isTrue();
     }
 
+    @ParameterizedTest
+    @EnumSource(names = "RELEASE_ASYNC", mode = EnumSource.Mode.EXCLUDE)
+    void itDoesNotWaitForItsSuspendedTransaction(Form form) throws Exception {
+        TransactionStatus outer = begin(PROPAGATION_REQUIRED);
+        form.use.around(shop, this::sell);
+        for (int propagation : new int[] {PROPAGATION_NOT_SUPPORTED, PROPAGATION_REQUIRES_NEW}) {
+            TransactionStatus inner = begin(propagation);
+            form.use.around(shop, this::sell);
+            form.use.around(shop, this::sell);
+            transactions.commit(inner);
+            assertThat(isFree()).isFalse();
+        }
+
+        transactions.commit(outer);
+        assertThat(isFree()).isTrue();
+    }
+
+    @Test
+    void anInnerTransactionRepeatsNoRunAndItsRecordStays() throws Exception {
+        TransactionStatus outer = begin(PROPAGATION_REQUIRED);
+        assertThat(runJob(shop)).isTrue();
+        TransactionStatus inner = begin(PROPAGATION_REQUIRES_NEW);
+        assertThat(runJob(shop)).isFalse();
+        assertThat(shop.runOnce(PATH, DUE.plusSeconds(9), lease -> sell())).isTrue();
+        transactions.commit(inner);
+        transactions.commit(outer);
+
+        assertThat(other.runOnce(PATH, DUE.plusSeconds(9), lease -> sell())).isFalse();
+    }
+
     @Test
     void aWaitForItsOwnReleasedPermitsNamesTheOption() throws Exception {
         shop.pool("/two").create(2);

@@ -12,7 +12,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.support.SimpleTriggerContext;
 
 /** A scheduler with one thread, whose one task with a trigger fires when the test says so, by a clock of its own. */
-@SuppressWarnings("serial")
+@SuppressWarnings({"serial", "NullAway"}) // Spring schedules the task before a test asks
 final class ManualScheduler extends ThreadPoolTaskScheduler {
     final BlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
 

@@ -52,6 +52,7 @@ final class OpenInViewTest {
 
     static class Shop {
         @PersistenceContext
+        @SuppressWarnings("NullAway.Init")
         EntityManager entities;
 
         @Transactional(readOnly = true)

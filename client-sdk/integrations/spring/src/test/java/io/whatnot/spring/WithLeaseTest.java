@@ -1,6 +1,7 @@
 package io.whatnot.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whatnot.client.LeaseContext;
@@ -15,7 +16,11 @@ import io.whatnot.core.model.SubPath;
 import io.whatnot.core.model.Target;
 import io.whatnot.testing.LocalCluster;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.math.BigDecimal;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -30,8 +35,10 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Primary;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseBuilder;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabaseType;
@@ -40,8 +47,11 @@ import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The annotation in Spring without Boot. {@link WrongAnnotationsTest} has those that can't work. */
 @Timeout(60)
@@ -67,6 +77,12 @@ final class WithLeaseTest {
         }
 
         @Bean
+        PlatformTransactionManager archive(DataSource database) {
+            return new DataSourceTransactionManager(new DelegatingDataSource(database));
+        }
+
+        @Bean
+        @Primary
         PlatformTransactionManager transactions(DataSource database) {
             return new DataSourceTransactionManager(database);
         }
@@ -125,6 +141,11 @@ final class WithLeaseTest {
         boolean open();
     }
 
+    interface Repository {
+        @WithLease("/repository")
+        boolean save();
+    }
+
     static final class FinalTill implements Till {
         @Override
         public boolean open() {
@@ -136,6 +157,12 @@ final class WithLeaseTest {
     void start() {
         context.register(Application.class, Shop.class, FinalTill.class);
         context.registerBean(Namespace.class, () -> client.namespace("shop"));
+        context.registerBean(Repository.class, () -> (Repository) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Repository.class},
+                (proxy, method, arguments) -> method.getName().equals("save")
+                        ? (Object) Current.lease().isHeld()
+                        : method.invoke(this, arguments)));
         context.refresh();
         shop = context.getBean(Shop.class);
     }
@@ -202,6 +229,55 @@ final class WithLeaseTest {
     }
 
     @Test
+    void aLeaseOfACallbackBeforeTheCommitIsCheckedToo() {
+        JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+        jdbc.execute("create table sale (id int)");
+        TransactionSynchronization listener = new TransactionSynchronization() {
+            @Override
+            public void beforeCommit(boolean isReadOnly) {
+                assertThatCode(() -> {
+                            CompletableFuture<?> lost =
+                                    shop.sell(7, Current::lease).lost();
+                            cluster.expire(client);
+                            lost.join();
+                        })
+                        .doesNotThrowAnyException();
+            }
+        };
+
+        assertThatThrownBy(() -> shop.inTransaction(() -> {
+                    TransactionSynchronizationManager.registerSynchronization(listener);
+                    return jdbc.update("insert into sale values (7)");
+                }))
+                .isInstanceOf(LeaseLostException.class);
+
+        assertThat(jdbc.queryForList("select id from sale")).isEmpty();
+    }
+
+    @Test
+    void aLeaseOrRunInTheTransactionOfASecondDatabaseWaitsForBothCommits() throws Exception {
+        PlatformTransactionManager second = context.getBean("archive", PlatformTransactionManager.class);
+        shop.inTransaction(() -> {
+            TransactionStatus inner = second.getTransaction(null);
+            client.namespace("shop").runOnce("/job", Instant.EPOCH, lease -> {});
+            second.commit(inner);
+            assertThat(other.exists("/job")).isFalse();
+            return assertThat(held()).hasSize(1);
+        });
+
+        assertThat(other.exists("/job")).isTrue();
+        assertThat(held()).isEmpty();
+    }
+
+    @Test
+    void equalNumbersAndConstantsHaveOnePath() throws Exception {
+        assertThat(shop.sell(new BigDecimal("70.0"), () -> Current.lease().targets()))
+                .containsExactly(Target.element("/stock/70"));
+        assertThat(shop.sell(ChronoUnit.HALF_DAYS, () -> Current.lease().targets()))
+                .containsExactly(Target.element("/stock/HALF_DAYS"));
+    }
+
+    @Test
     void anyArgumentIsOneSectionOfThePath() throws Exception {
         for (String id : List.of("a/b", "..", "", "https://example.com/?q=#{#p1}${user.home}", "\u9501".repeat(300))) {
             assertThat(shop.sell(id, () -> Current.lease().targets()))
@@ -216,6 +292,7 @@ final class WithLeaseTest {
     }
 
     @Test
+    @SuppressWarnings("NullAway") // null is the bad input
     void anArgumentWithoutALastingTextIsRefusedBeforeTheMethodRuns() {
         assertThatThrownBy(() -> shop.sell(null, () -> "ran")).hasMessageContainingAll("Shop.sell", "#p0 is null");
         assertThatThrownBy(() -> shop.sell(new Object(), () -> "ran"))
@@ -265,8 +342,9 @@ final class WithLeaseTest {
     }
 
     @Test
-    void itWorksOnAnInterface() {
+    void itWorksOnAnInterfaceAlsoIfOnlyAProxyImplementsIt() {
         assertThat(context.getBean(Till.class).open()).isTrue();
+        assertThat(context.getBean(Repository.class).save()).isTrue();
     }
 
     private List<Blocker> held() throws InterruptedException {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.scheduling.annotation.Async;
@@ -43,6 +44,26 @@ final class WrongAnnotationsTest {
         @WithLease("/a")
         private void work() {}
     }
+
+    @WithLease("/stock")
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface OnStock {}
+
+    @Says("has this annotation twice")
+    static class Twice {
+        @OnStock
+        @WithLease("/a")
+        void work() {}
+    }
+
+    static class AtTheStart implements InitializingBean {
+        @Override
+        @WithLease("/a")
+        public void afterPropertiesSet() {}
+    }
+
+    @OnStock
+    static class OnAClass {}
 
     @Says("a final method")
     static class Final {
@@ -254,6 +275,17 @@ final class WrongAnnotationsTest {
                         .hasMessageContainingAll(
                                 bean.getSimpleName() + ".work",
                                 bean.getAnnotation(Says.class).value()));
+    }
+
+    @Test
+    void theyAreNotForClassesOrTheStartOfABean() {
+        application
+                .withBean(AtTheStart.class)
+                .run(context ->
+                        assertThat(context).getFailure().hasMessageContainingAll("AtTheStart", "without a proxy"));
+        application
+                .withBean(OnAClass.class)
+                .run(context -> assertThat(context).getFailure().hasMessageContainingAll("OnAClass", "on its methods"));
     }
 
     @Test

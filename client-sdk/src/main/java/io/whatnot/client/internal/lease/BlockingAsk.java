@@ -33,7 +33,7 @@ final class BlockingAsk {
     private final Form form;
     private final LeaseKeeper keeper;
     private final String owner;
-    private final @Nullable DatabaseTransaction transaction = DatabaseTransaction.current();
+    private final @Nullable DatabaseTransaction transaction = DatabaseTransaction.innermost();
 
     BlockingAsk(ClientLeaseRequest request, Form form) {
         this.request = request;
@@ -64,8 +64,11 @@ final class BlockingAsk {
         }
         HeldLease lease = transaction == null ? ask(command, await) : askIn(transaction, command, await);
         lease.takenBy(request, owner, form == Form.ACQUIRE);
-        if (transaction != null && form != Form.PERMIT && !request.source().releasesEarly()) {
-            transaction.keep(lease);
+        DatabaseTransaction keeping = transaction == null || form == Form.PERMIT
+                ? null
+                : request.source().transaction();
+        if (keeping != null) {
+            keeping.keep(lease);
         }
         return lease;
     }

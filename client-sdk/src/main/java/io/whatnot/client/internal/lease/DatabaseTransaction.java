@@ -8,16 +8,17 @@ import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Result.Refused;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,10 +40,18 @@ public final class DatabaseTransaction {
     record Request(LeaseKeeper keeper, LeaseCommand.Acquire command, String owner) {}
 
     private final Set<HeldLease> kept = new LinkedHashSet<>();
-    private final Map<Request, Deque<HeldLease>> closed = new HashMap<>();
+    private final Map<Request, Set<HeldLease>> closed = new HashMap<>();
     private final List<Runnable> afterCommit = new ArrayList<>();
 
-    DatabaseTransaction() {}
+    /** The innermost transaction that is suspended while this one runs. */
+    private final @Nullable DatabaseTransaction suspended;
+    /** The innermost of those that the thread can still write to, because it has another database. It keeps the same leases. */
+    private final @Nullable DatabaseTransaction enclosing;
+
+    DatabaseTransaction(@Nullable DatabaseTransaction suspended, @Nullable DatabaseTransaction enclosing) {
+        this.suspended = suspended;
+        this.enclosing = enclosing;
+    }
 
     private static boolean hasSpring() {
         try {
@@ -55,7 +64,27 @@ public final class DatabaseTransaction {
 
     /** The transaction of this thread; null if it has none. */
     public static @Nullable DatabaseTransaction current() {
-        return HAS_SPRING ? SpringTransactions.current() : null;
+        return HAS_SPRING ? SpringTransactions.current(true) : null;
+    }
+
+    /** The transaction of this thread, or else the innermost one that is suspended and has asked for a lease. */
+    static @Nullable DatabaseTransaction innermost() {
+        DatabaseTransaction current = current();
+        return current == null && HAS_SPRING ? SpringTransactions.suspended() : current;
+    }
+
+    /** The tasks that wait for the commit of any transaction of this thread. */
+    public static Stream<Runnable> allAfterCommit() {
+        return Stream.iterate(innermost(), Objects::nonNull, each -> each.suspended)
+                .flatMap(each -> each.afterCommit.stream());
+    }
+
+    /** Throws if this thread's transaction has lost a lease. For an adapter that is called later than Spring's callbacks are. */
+    public static void checkCurrent() {
+        DatabaseTransaction current = SpringTransactions.current(false);
+        if (current != null) {
+            current.beforeCommit();
+        }
     }
 
     // ---- while it runs
@@ -63,6 +92,9 @@ public final class DatabaseTransaction {
     void keep(HeldLease lease) {
         if (!kept.contains(lease) && lease.addKeeper()) {
             kept.add(lease);
+            if (enclosing != null) {
+                enclosing.keep(lease);
+            }
         }
     }
 
@@ -70,19 +102,23 @@ public final class DatabaseTransaction {
     void closes(HeldLease lease, @Nullable Request request) {
         keep(lease);
         if (request != null) {
-            closed.computeIfAbsent(request, first -> new ArrayDeque<>(1)).add(lease);
+            closed.computeIfAbsent(request, first -> new HashSet<>(2)).add(lease);
+        }
+        if (enclosing != null) {
+            enclosing.closes(lease, request);
         }
     }
 
-    /** Opens a lease again that was closed in this transaction; null if there is none. It may be lost. */
+    /** Opens a lease again that was closed in this transaction or a suspended one; null if there is none. It may be lost. */
     @Nullable
     HeldLease reopen(Request request) {
-        Deque<HeldLease> same = closed.get(request);
-        HeldLease lease = same == null ? null : same.poll();
-        if (lease != null) {
-            lease.reopen();
+        for (HeldLease lease : closed.getOrDefault(request, Set.of())) {
+            if (!lease.isOpen()) {
+                lease.reopen();
+                return lease;
+            }
         }
-        return lease;
+        return suspended == null ? null : suspended.reopen(request);
     }
 
     /** Whether a request of another owner may have to wait for the end of this transaction. */
@@ -163,7 +199,9 @@ public final class DatabaseTransaction {
 
     void ended(boolean hasCommitted) {
         try {
-            if (hasCommitted) {
+            if (hasCommitted && enclosing != null) {
+                enclosing.afterCommit.addAll(afterCommit);
+            } else if (hasCommitted) {
                 afterCommit.forEach(Runnable::run);
             }
         } finally {

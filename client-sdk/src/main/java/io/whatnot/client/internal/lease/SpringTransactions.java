@@ -1,5 +1,6 @@
 package io.whatnot.client.internal.lease;
 
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.OptionalLong;
@@ -14,9 +15,13 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * starter, so that no application has to set it up.
  */
 final class SpringTransactions {
+    /** The innermost suspended transaction of the thread, among those that have a {@link DatabaseTransaction}. */
+    private static final ThreadLocal<@Nullable Ending> SUSPENDED = new ThreadLocal<>();
+
     private SpringTransactions() {}
 
-    static @Nullable DatabaseTransaction current() {
+    /** @param creates whether a transaction that has none yet gets one */
+    static @Nullable DatabaseTransaction current(boolean creates) {
         if (!TransactionSynchronizationManager.isActualTransactionActive()
                 || !TransactionSynchronizationManager.isSynchronizationActive()) {
             return null;
@@ -26,10 +31,36 @@ final class SpringTransactions {
                 return ending.transaction;
             }
         }
-        DatabaseTransaction transaction = new DatabaseTransaction();
-        TransactionSynchronizationManager.registerSynchronization(new Ending(transaction));
+        if (!creates) {
+            return null;
+        }
+        Ending outer = SUSPENDED.get();
+        DatabaseTransaction transaction = new DatabaseTransaction(suspended(), enclosing(outer));
+        TransactionSynchronizationManager.registerSynchronization(new Ending(transaction, outer));
         TransactionSynchronizationManager.registerSynchronization(new Check(transaction));
         return transaction;
+    }
+
+    static @Nullable DatabaseTransaction suspended() {
+        Ending innermost = SUSPENDED.get();
+        return innermost == null ? null : innermost.transaction;
+    }
+
+    /** A transaction of a second manager suspends only the callbacks of the first, whose connection stays in use. */
+    private static @Nullable DatabaseTransaction enclosing(@Nullable Ending innermost) {
+        for (Ending each = innermost; each != null; each = each.outer) {
+            if (!Collections.disjoint(each.resources, resources())) {
+                return each.transaction;
+            }
+        }
+        return null;
+    }
+
+    private static List<Object> resources() {
+        return TransactionSynchronizationManager.getResourceMap().values().stream()
+                .filter(resource ->
+                        resource instanceof ResourceHolderSupport holder && holder.isSynchronizedWithTransaction())
+                .toList();
     }
 
     /**
@@ -58,8 +89,28 @@ final class SpringTransactions {
         /** The number of tasks that the transaction had at each savepoint. Those from before its first lease are missing. */
         private final IdentityHashMap<Object, Integer> tasksAt = new IdentityHashMap<>(0);
 
-        Ending(DatabaseTransaction transaction) {
+        final @Nullable Ending outer;
+        /** What the thread had bound when this transaction was last suspended. */
+        List<Object> resources = List.of();
+
+        Ending(DatabaseTransaction transaction, @Nullable Ending outer) {
             this.transaction = transaction;
+            this.outer = outer;
+        }
+
+        @Override
+        public void suspend() {
+            resources = resources();
+            SUSPENDED.set(this);
+        }
+
+        @Override
+        public void resume() {
+            if (outer == null) {
+                SUSPENDED.remove();
+            } else {
+                SUSPENDED.set(outer);
+            }
         }
 
         @Override

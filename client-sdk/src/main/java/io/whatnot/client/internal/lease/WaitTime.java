@@ -38,7 +38,7 @@ final class WaitTime {
 
     /** Starts the wait of a call that names no time. It has an end only inside a transaction. */
     static WaitTime byDefault(Scheduler clock) {
-        DatabaseTransaction transaction = DatabaseTransaction.current();
+        DatabaseTransaction transaction = DatabaseTransaction.innermost();
         return new WaitTime(
                 clock, transaction == null ? FOREVER : transaction.defaultWait().toNanos(), true);
     }

@@ -1,5 +1,6 @@
 package io.whatnot.client.internal.recipe;
 
+import io.whatnot.client.Consistency;
 import io.whatnot.client.LeaseContext;
 import io.whatnot.client.LeaseRequest.LeaseTask;
 import io.whatnot.client.Namespace;
@@ -13,9 +14,10 @@ import io.whatnot.core.model.Value;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
-import java.util.List;
+import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a job under a lease on its path, and stores the due time of the last run at that path. */
@@ -41,10 +43,8 @@ public record RunOnce(RecipeContext recipes, Namespace namespace, AbsolutePath p
         }
         String at = path.toString();
         return namespace.lease(at).label("job of " + due).call(lease -> {
-            Optional<Instant> last = lastRunIn(transaction);
-            if (last.isEmpty()) {
-                last = namespace.get(at).map(ElementView::value).flatMap(this::lastRun);
-            }
+            Optional<Instant> last = Stream.concat(uncommittedRuns(), recorded(namespace.get(at)).stream())
+                    .max(Comparator.naturalOrder());
             if (last.isPresent() && !last.get().isBefore(due)) {
                 requireNotBlocked(due, last.get());
                 return false;
@@ -65,10 +65,14 @@ public record RunOnce(RecipeContext recipes, Namespace namespace, AbsolutePath p
         @Override
         public void run() {
             try {
-                Errors.awaitUninterruptibly(job.namespace.putAsync(
-                        job.path.toString(),
-                        Value.of(due.toString()),
-                        Put.with().lease(lease)));
+                String at = job.path.toString();
+                // An inner transaction may have recorded a later run.
+                Optional<Instant> last =
+                        job.recorded(Errors.awaitUninterruptibly(job.namespace.getAsync(at, Consistency.LINEARIZABLE)));
+                if (last.isEmpty() || last.get().isBefore(due)) {
+                    Errors.awaitUninterruptibly(job.namespace.putAsync(
+                            at, Value.of(due.toString()), Put.with().lease(lease)));
+                }
             } catch (WhatnotException e) { // the caller must not take it for a failed commit
                 job.recipes
                         .client
@@ -82,17 +86,18 @@ public record RunOnce(RecipeContext recipes, Namespace namespace, AbsolutePath p
         }
     }
 
-    private Optional<Instant> lastRunIn(@Nullable DatabaseTransaction transaction) {
-        Instant last = null;
-        for (Runnable task : transaction == null ? List.<Runnable>of() : transaction.afterCommit()) {
-            if (task instanceof Uncommitted run
-                    && run.job.path.equals(path)
-                    && run.job.recipes.equals(recipes)
-                    && run.job.namespace.name().equals(namespace.name())) {
-                last = run.due;
-            }
-        }
-        return Optional.ofNullable(last);
+    private Stream<Instant> uncommittedRuns() {
+        return DatabaseTransaction.allAfterCommit()
+                .filter(Uncommitted.class::isInstance)
+                .map(Uncommitted.class::cast)
+                .filter(run -> run.job.path.equals(path)
+                        && run.job.recipes.equals(recipes)
+                        && run.job.namespace.name().equals(namespace.name()))
+                .map(Uncommitted::due);
+    }
+
+    private Optional<Instant> recorded(Optional<ElementView> element) {
+        return element.map(ElementView::value).flatMap(this::lastRun);
     }
 
     /** Running the job instead would be unsafe: this machine's clock may be the one that is wrong. */

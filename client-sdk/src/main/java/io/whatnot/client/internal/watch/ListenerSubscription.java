@@ -86,12 +86,12 @@ final class ListenerSubscription implements WatchSubscription, WatchSink {
     public void onState(Revision at, List<ElementView> elements) {
         if (hasPosition) {
             mailbox.post(() -> mailbox.call(() -> listener.resynced(mailbox.position(), at)));
-            if (!Gaps.noticesResync(listener)) {
-                onEvents(at, Gaps.before(List.of(), spec, at));
-                return;
-            }
         }
-        deliver(at, () -> listener.initialState(at, elements));
+        if ((hasPosition || !elements.isEmpty()) && !Gaps.noticesResync(listener)) {
+            onEvents(at, Gaps.before(List.of(), spec, at));
+        } else {
+            deliver(at, () -> listener.initialState(at, elements));
+        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.whatnot.spring.leases;
 import io.whatnot.client.Namespace;
 import io.whatnot.spring.RunOnce;
 import io.whatnot.spring.WithLease;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -52,6 +53,10 @@ public final class AnnotatedBeans implements BeanPostProcessor, SmartInitializin
         if (!read.contains(type)
                 && !Proxy.isProxyClass(type)
                 && AnnotationUtils.isCandidateClass(type, List.of(WithLease.class, RunOnce.class))) {
+            if (isAnnotated(type)) {
+                throw new IllegalStateException("@WithLease and @RunOnce can't work on the class " + type.getName()
+                        + ", also inside another annotation. Put them on its methods");
+            }
             MethodIntrospector.selectMethods(type, (ReflectionUtils.MethodFilter) AnnotatedBeans::isAnnotated)
                     .forEach(method -> check(method, type));
             read.add(type);
@@ -59,9 +64,9 @@ public final class AnnotatedBeans implements BeanPostProcessor, SmartInitializin
         return bean;
     }
 
-    private static boolean isAnnotated(Method method) {
-        return AnnotatedElementUtils.hasAnnotation(method, WithLease.class)
-                || AnnotatedElementUtils.hasAnnotation(method, RunOnce.class);
+    private static boolean isAnnotated(AnnotatedElement element) {
+        return AnnotatedElementUtils.hasAnnotation(element, WithLease.class)
+                || AnnotatedElementUtils.hasAnnotation(element, RunOnce.class);
     }
 
     private void check(Method method, Class<?> type) {
@@ -77,8 +82,9 @@ public final class AnnotatedBeans implements BeanPostProcessor, SmartInitializin
     /** @param called the method of the class, or of one of its interfaces */
     LeasedMethod leased(Method called, Class<?> type) {
         return methods.computeIfAbsent(new MethodClassKey(called, type), first -> {
-            AnnotatedMethod method =
-                    new AnnotatedMethod(WithLease.class, AopUtils.getMostSpecificMethod(called, type), type);
+            AnnotatedMethod method = Proxy.isProxyClass(type) // as for a repository of Spring Data
+                    ? new AnnotatedMethod(WithLease.class, called, called.getDeclaringClass())
+                    : new AnnotatedMethod(WithLease.class, AopUtils.getMostSpecificMethod(called, type), type);
             return new LeasedMethod(method, beans, namespace);
         });
     }

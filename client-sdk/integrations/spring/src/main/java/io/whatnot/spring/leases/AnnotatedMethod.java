@@ -11,10 +11,15 @@ import java.util.concurrent.Future;
 import java.util.stream.BaseStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotationPredicates;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
 
@@ -49,6 +54,14 @@ record AnnotatedMethod(Class<? extends Annotation> annotation, Method method, Cl
                     "a proxy can't intercept a " + Modifier.toString(forbidden) + " method. Remove that modifier",
                     null);
         }
+        if (isLifecycleCallback()) {
+            throw refusal(
+                    "Spring calls it without a proxy when it starts or stops the bean. Call a method of another bean from it",
+                    null);
+        }
+        if (declarations().count() > 1) {
+            throw refusal("it has this annotation twice, and only one would count. Name all paths in one", null);
+        }
         if (KotlinDetector.isSuspendingFunction(method)) {
             throw refusal("a suspending function goes on after the lease has ended. Use a blocking one", null);
         }
@@ -56,6 +69,27 @@ record AnnotatedMethod(Class<? extends Annotation> annotation, Method method, Cl
         if (isLate(result) && !(isAsync() && Future.class.isAssignableFrom(result))) {
             throw refusalOfResult(result);
         }
+    }
+
+    private boolean isLifecycleCallback() {
+        MergedAnnotations all = MergedAnnotations.from(method);
+        return all.isPresent("jakarta.annotation.PostConstruct")
+                || all.isPresent("jakarta.annotation.PreDestroy")
+                || (InitializingBean.class.isAssignableFrom(type)
+                        && method.getName().equals("afterPropertiesSet"));
+    }
+
+    /** The annotations of the nearest method that has any: this one, or one that it overrides. */
+    private Stream<? extends MergedAnnotation<?>> declarations() {
+        return MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).stream(annotation)
+                .filter(MergedAnnotationPredicates.firstRunOf(MergedAnnotation::getAggregateIndex));
+    }
+
+    /** The method on which the annotation is written. Its expressions use the names of that one's parameters. */
+    Method declaringMethod() {
+        return declarations().findFirst().map(MergedAnnotation::getSource).orElse(null) instanceof Method source
+                ? source
+                : method;
     }
 
     static boolean isLate(Class<?> result) {

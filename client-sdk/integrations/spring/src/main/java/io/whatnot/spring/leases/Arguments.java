@@ -14,7 +14,7 @@ final class Arguments {
     Arguments(AnnotatedMethod method) {
         this.method = method;
         int count = method.method().getParameterCount();
-        String[] names = new DefaultParameterNameDiscoverer().getParameterNames(method.method());
+        String[] names = new DefaultParameterNameDiscoverer().getParameterNames(method.declaringMethod());
         for (int i = 0; i < count; i++) {
             indexes.putIfAbsent("p" + i, i);
             indexes.putIfAbsent("a" + i, i);

@@ -84,7 +84,7 @@ public final class JobScheduling extends ScheduledAnnotationBeanPostProcessor {
         try {
             String path =
                     named.isEmpty() ? "/jobs/" + SubPath.escape(method.name()) : LeasedMethod.resolved(named, beans);
-            if (path.contains("{")) {
+            if (path.contains("{") || path.contains("#")) {
                 throw method.refusal(
                         "the path \"" + path + "\" has an expression, or a property that is not set. Name a fixed path",
                         null);

@@ -65,7 +65,7 @@ final class LeasedMethod {
                     ? method.type().getSimpleName() + "." + method.method().getName()
                     : resolved(options.label(), beans);
             checkOptions();
-        } catch (IllegalArgumentException | ExpressionException e) {
+        } catch (IllegalArgumentException | ArithmeticException | ExpressionException e) {
             throw method.refusal(String.valueOf(e.getMessage()), e);
         }
     }

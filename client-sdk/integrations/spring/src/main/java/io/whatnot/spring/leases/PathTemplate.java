@@ -2,6 +2,7 @@ package io.whatnot.spring.leases;
 
 import io.whatnot.core.model.AbsolutePath;
 import io.whatnot.core.model.SubPath;
+import java.math.BigDecimal;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.temporal.Temporal;
@@ -129,7 +130,10 @@ final class PathTemplate {
         if (!isName(value.getClass())) {
             throw new IllegalArgumentException(noName(expression, value.getClass()));
         }
-        return value.toString();
+        if (value instanceof BigDecimal number && Math.abs(number.scale()) <= SubPath.BYTES_MAX) {
+            return number.stripTrailingZeros().toPlainString();
+        }
+        return value instanceof Enum<?> constant ? constant.name() : value.toString();
     }
 
     private static boolean isName(Class<?> type) {

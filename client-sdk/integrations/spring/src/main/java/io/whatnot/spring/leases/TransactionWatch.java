@@ -1,8 +1,10 @@
 package io.whatnot.spring.leases;
 
+import io.whatnot.client.internal.lease.DatabaseTransaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.PriorityOrdered;
@@ -14,13 +16,14 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Sees each transaction begin. One that begins inside an annotated method must not commit after the loss of the lease; an interrupt
+ * Sees each transaction begin and commit. One inside an annotated method must not commit after the loss of the lease; an interrupt
  * would not stop it. And one that inherits {@link OldEntities} gets a mark. Needs spring-tx, which is optional.
  */
 public final class TransactionWatch implements BeanPostProcessor, TransactionExecutionListener, PriorityOrdered {
     private static final TransactionSynchronization INHERITS_ENTITIES = new TransactionSynchronization() {};
 
     private final AnnotatedBeans annotated;
+    private final AtomicInteger managers = new AtomicInteger();
 
     /** For Spring. */
     public TransactionWatch(AnnotatedBeans annotated) {
@@ -37,6 +40,7 @@ public final class TransactionWatch implements BeanPostProcessor, TransactionExe
         if (bean instanceof PlatformTransactionManager && bean instanceof ConfigurableTransactionManager manager) {
             List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
             listeners.add(this);
+            managers.incrementAndGet();
             manager.setTransactionExecutionListeners(listeners);
         }
         return bean;
@@ -52,9 +56,19 @@ public final class TransactionWatch implements BeanPostProcessor, TransactionExe
         if (annotated.hasLeasedMethods() && OldEntities.hasEntities()) {
             TransactionSynchronizationManager.registerSynchronization(INHERITS_ENTITIES);
         }
-        LeasedCall call = LeasedCall.innermost();
-        if (call != null) {
-            TransactionSynchronizationManager.registerSynchronization(new Check(call));
+        if (managers.get() > 1) { // it must know of the transactions inside it, also before its own first lease
+            DatabaseTransaction.current();
+        }
+    }
+
+    /** Comes after all callbacks of the application, which may be slow or take leases themselves. */
+    @Override
+    public void beforeCommit(TransactionExecution transaction) {
+        if (transaction.isNewTransaction()) {
+            DatabaseTransaction.checkCurrent();
+            for (LeasedCall call = LeasedCall.innermost(); call != null; call = call.outer()) {
+                call.lease().ensureHeld(Duration.ZERO);
+            }
         }
     }
 
@@ -63,14 +77,5 @@ public final class TransactionWatch implements BeanPostProcessor, TransactionExe
         return !TransactionSynchronizationManager.isActualTransactionActive()
                 || !TransactionSynchronizationManager.isSynchronizationActive()
                 || TransactionSynchronizationManager.getSynchronizations().contains(INHERITS_ENTITIES);
-    }
-
-    private record Check(LeasedCall innermost) implements TransactionSynchronization {
-        @Override
-        public void beforeCommit(boolean isReadOnly) {
-            for (LeasedCall call = innermost; call != null; call = call.outer()) {
-                call.lease().ensureHeld(Duration.ZERO);
-            }
-        }
     }
 }
