@@ -27,7 +27,8 @@ import java.lang.annotation.Target;
  * An {@code @Async} method takes the lease in its own thread, and may return a future that is complete.
  *
  * <p>Under {@code open-in-view}, Hibernate keeps a request's entities from one transaction to the next, and the method would get them
- * as they were before the lease. So a call throws an {@link IllegalStateException} if the request has such entities.
+ * as they were before the lease. So a call throws an {@link IllegalStateException} if the request has such entities. It also throws
+ * if the method has changed an entity without a version that its caller's transaction had loaded before the lease.
  *
  * <p>Texts may contain properties, as in {@code ${shop.wait}}. Without Spring Boot, add {@link EnableLeases}.
  */

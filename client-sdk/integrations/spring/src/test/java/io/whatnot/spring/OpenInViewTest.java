@@ -10,6 +10,7 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.PersistenceContext;
+import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -74,6 +75,23 @@ final class OpenInViewTest {
         @WithLease(value = "/stock", prefix = true)
         public void withAllStock(Runnable work) {
             work.run();
+        }
+
+        @WithLease("/stock/#{#p0}")
+        public void refreshAndSell(long id) {
+            Product product = entities.find(Product.class, id);
+            entities.refresh(product);
+            product.stock--;
+        }
+
+        public void add(long id) {
+            Product product = new Product();
+            product.id = id;
+            entities.persist(product);
+        }
+
+        public void count() {
+            entities.createQuery("select count(*) from Product", Long.class).getSingleResult();
         }
 
         public void clear() {
@@ -158,6 +176,42 @@ final class OpenInViewTest {
 
         assertThat(stock(1)).isEqualTo(4);
         assertThat(stock(2)).isEqualTo(7);
+    }
+
+    @Test
+    void theMethodMayNotChangeWhatItsCallersTransactionHasReadBeforeTheLease() {
+        assertThatThrownBy(() -> shop.inTransaction(() -> {
+                    shop.exists(1);
+                    shop.sell(1);
+                }))
+                .hasMessageContainingAll("Shop.sell", "Product", "EntityManager.refresh");
+        assertThat(stock(1)).isEqualTo(10);
+
+        shop.inTransaction(() -> {
+            shop.exists(1);
+            shop.sell(2);
+            shop.refreshAndSell(1);
+            shop.add(3);
+            shop.sell(3);
+        });
+        assertThat(List.of(stock(1), stock(2), stock(3))).containsExactly(9, 9, -1);
+    }
+
+    @Test
+    void aRequestWaitsWithoutItsConnection() {
+        inRequest(() -> {
+            shop.count();
+            assertThat(connections()).isEqualTo(2);
+            shop.withAllStock(() -> assertThat(connections()).isEqualTo(1));
+            shop.sell(1);
+        });
+
+        assertThat(stock(1)).isEqualTo(9);
+    }
+
+    /** With the one that asks. */
+    private Integer connections() {
+        return jdbc.queryForObject("select count(*) from information_schema.sessions", Integer.class);
     }
 
     private void sellBoth() {

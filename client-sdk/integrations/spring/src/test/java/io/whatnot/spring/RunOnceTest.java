@@ -25,7 +25,13 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.aot.generate.ClassNameGenerator;
+import org.springframework.aot.generate.DefaultGenerationContext;
+import org.springframework.aot.generate.GeneratedFiles;
+import org.springframework.aot.generate.InMemoryGeneratedFiles;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.aot.ApplicationContextAotGenerator;
+import org.springframework.javapoet.ClassName;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -281,6 +287,21 @@ final class RunOnceTest {
         b.scheduler.fire(Duration.ZERO);
         SOON.until(() -> observer.locks("/job", Scope.ELEMENT).waiting().size() == 1);
         return b;
+    }
+
+    @Test
+    void itsBeansCanBeProcessedAheadOfTime() {
+        try (var context = new AnnotationConfigApplicationContext()) {
+            context.register(Application.class);
+            InMemoryGeneratedFiles files = new InMemoryGeneratedFiles();
+            var generation = new DefaultGenerationContext(new ClassNameGenerator(ClassName.get(getClass())), files);
+
+            new ApplicationContextAotGenerator().processAheadOfTime(context, generation);
+            generation.writeGeneratedContent();
+
+            assertThat(files.getGeneratedFiles(GeneratedFiles.Kind.SOURCE).keySet())
+                    .anyMatch(name -> name.contains("JobScheduling"));
+        }
     }
 
     private void awaitEnd() {

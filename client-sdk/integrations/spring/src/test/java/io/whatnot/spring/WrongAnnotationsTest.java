@@ -65,6 +65,12 @@ final class WrongAnnotationsTest {
     @OnStock
     static class OnAClass {}
 
+    @Says("Name a fixed text")
+    static class LabelWithExpression {
+        @WithLease(value = "/a", label = "of #{#p0}")
+        void work(long id) {}
+    }
+
     @Says("a final method")
     static class Final {
         @WithLease("/a")

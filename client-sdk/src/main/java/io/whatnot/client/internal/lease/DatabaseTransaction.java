@@ -7,6 +7,7 @@ import io.whatnot.core.model.ErrorCode;
 import io.whatnot.core.model.LeaseCommand;
 import io.whatnot.core.model.ReadableDuration;
 import io.whatnot.core.model.Result.Refused;
+import io.whatnot.core.model.Target;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -85,6 +86,16 @@ public final class DatabaseTransaction {
         if (current != null) {
             current.beforeCommit();
         }
+    }
+
+    /** Whether this thread's transaction already keeps leases that cover these targets. */
+    public static boolean keepsAll(List<Target> targets) {
+        DatabaseTransaction current = SpringTransactions.current(false);
+        return current != null
+                && targets.stream()
+                        .allMatch(target -> current.kept.stream()
+                                .flatMap(lease -> lease.targets().stream())
+                                .anyMatch(held -> held.covers(target)));
     }
 
     // ---- while it runs

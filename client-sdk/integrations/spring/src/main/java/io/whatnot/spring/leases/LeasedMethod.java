@@ -85,6 +85,10 @@ final class LeasedMethod {
 
     /** By the cluster's rules. */
     private void checkOptions() {
+        if (label.contains("#{")) {
+            throw new IllegalArgumentException(
+                    "the label \"" + label + "\" has an expression, but only a path can. Name a fixed text");
+        }
         if (ttl != null && ttl.toMillis() == 0) {
             throw new IllegalArgumentException(
                     "ttl is 0, but must be from 100 ms to a day; without it, the lease lasts as long as the call");
@@ -112,11 +116,11 @@ final class LeasedMethod {
                 targets.add(target);
             }
         }
-        OldEntities.refuse(method, targets);
+        Runnable checkOldEntities = OldEntities.beforeLease(method, targets);
         try {
-            return request(targets)
-                    .call(lease -> Optional.ofNullable(proceed(invocation, lease)))
-                    .orElse(null);
+            Optional<Object> result = request(targets).call(lease -> Optional.ofNullable(proceed(invocation, lease)));
+            checkOldEntities.run();
+            return result.orElse(null);
         } catch (InterruptedException e) {
             if (ReflectionUtils.declaresException(invocation.getMethod(), InterruptedException.class)) {
                 throw e;

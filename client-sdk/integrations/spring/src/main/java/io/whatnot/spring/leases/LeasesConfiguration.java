@@ -49,6 +49,7 @@ public class LeasesConfiguration {
         RootBeanDefinition bean = new RootBeanDefinition(type);
         bean.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
         bean.setAutowireMode(RootBeanDefinition.AUTOWIRE_CONSTRUCTOR);
+        bean.setNonPublicAccessAllowed(false); // AOT needs a single constructor
         registry.registerBeanDefinition(name, bean);
     }
 
