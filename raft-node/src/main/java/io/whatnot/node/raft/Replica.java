@@ -102,11 +102,7 @@ public final class Replica implements AutoCloseable {
         this.queues = store.isOnDisk() ? null : new JRaftQueues(port.loop(), store::isWritingMetadata);
         this.onLoop = port.loop().use();
         this.notices = new CommitNotices(onLoop);
-        this.heap = new HeapGauge(
-                // The log is cut at each snapshot, so it reaches its bound only if snapshots take very long.
-                store.isOnDisk() ? 0 : Math.min(options.logBytesMax(), 3 * options.snapshotBytes()),
-                options.ownsHeap(),
-                this::stateBytes);
+        this.heap = new HeapGauge(store.isOnDisk() ? 0 : options.logHeapBytes(), options.ownsHeap(), this::stateBytes);
         this.leaderChanges = new LeaderChanges(options.electionTimeoutMillis());
         this.digests = new ReplicaDigests(
                 rules.self(),

@@ -8,4 +8,9 @@ public record ReplicaOptions(
         long logBytesMax,
         long digestEntries,
         int levelMax,
-        boolean ownsHeap) {}
+        boolean ownsHeap) {
+    /** The heap that a log in memory takes. It is cut at each snapshot, so it reaches its bound only if snapshots take very long. */
+    public long logHeapBytes() {
+        return Math.min(logBytesMax, 3 * snapshotBytes);
+    }
+}

@@ -63,6 +63,11 @@ public final class MemoryLimit {
                 .orElse(Long.MAX_VALUE);
     }
 
+    /** The limit for sessions, locks and pools, given that for elements. */
+    public static long withReserve(long stateBytesMax) {
+        return stateBytesMax + Math.min(stateBytesMax / 4 + RESERVE_BYTES, Long.MAX_VALUE - stateBytesMax);
+    }
+
     private List<NodeLevel> nodes() {
         List<NodeLevel> nodes = new ArrayList<>(others);
         nodes.add(NodeLevel.of(endpoint, 1).withMemory(log.memory()));
@@ -82,10 +87,7 @@ public final class MemoryLimit {
         }
         for (NodeLevel node : nodes()) {
             Memory memory = node.memory();
-            long most = memory.stateBytesMax();
-            if (!addsElements && memory.isKnown()) {
-                most += most / 4 + RESERVE_BYTES;
-            }
+            long most = addsElements ? memory.stateBytesMax() : withReserve(memory.stateBytesMax());
             if (memory.isKnown() && bytes(state) >= most) {
                 return refusal("the state takes " + mebibytes(bytes(state)) + ", and no more than " + mebibytes(most)
                         + " fit into the heap of " + node.node());

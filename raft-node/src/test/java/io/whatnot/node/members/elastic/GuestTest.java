@@ -62,6 +62,21 @@ class GuestTest {
     }
 
     @Test
+    void aStateThatHasGoneBeyondItsLimitStillFitsIntoAnEqualHeap() {
+        World world = World.with(World.Kind.RECORD, 2);
+        SimulatedInstance next = world.start();
+        next.room = new Room(world.stateBytes - 1, Long.MAX_VALUE, Long.MAX_VALUE, "");
+        world.pass(5_000);
+        assertThat(next.isReady()).as("the others have more heap").isFalse();
+
+        world.hasRoom = false;
+        world.pass(5_000);
+
+        assertThat(next.isReady()).isTrue();
+        assertThat(next.condition().copies()).isEqualTo(3);
+    }
+
+    @Test
     void anInstanceWithoutAClusterSaysWhy() {
         World world = new World(World.Kind.LIST, 1);
         SimulatedInstance first = world.start();

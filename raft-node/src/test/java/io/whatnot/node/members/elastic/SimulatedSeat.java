@@ -136,6 +136,7 @@ final class SimulatedSeat implements Seat {
                 applied(),
                 world.level,
                 generation == null ? 0 : world.stateBytes,
+                world.hasRoom,
                 world.hasHolders);
     }
 

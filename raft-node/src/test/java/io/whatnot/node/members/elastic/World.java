@@ -63,6 +63,7 @@ final class World {
     int delayMillisMax = 5;
     int writesPerRound = 1;
     long stateBytes = 1 << 20;
+    boolean hasRoom = true;
 
     /** The platform kills an instance so long after it has told it to stop; null if it waits, and names no time. */
     Duration grace;

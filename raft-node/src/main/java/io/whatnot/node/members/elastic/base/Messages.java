@@ -50,6 +50,7 @@ public final class Messages {
                 .setTopRevision(report.topRevision())
                 .setLevel(status.level())
                 .setStateBytes(status.stateBytes())
+                .setHasRoom(status.hasRoom())
                 .setStrained(report.isStrained())
                 .setObstacle(report.obstacle())
                 .setRoundTripMillis((int) report.roundTripMillis())
@@ -82,6 +83,7 @@ public final class Messages {
                 message.getAppliedIndex(),
                 message.getLevel(),
                 message.getStateBytes(),
+                message.getHasRoom(),
                 false);
         LeaveTimes times = message.getLeaveTimes();
         SessionSecret secret = message.getSession();

@@ -215,7 +215,7 @@ public final class ThisInstance {
         return leaders.level() > levelMax
                 ? "the cluster is at feature level " + leaders.level() + ", but its version of Whatnot supports only "
                         + levelMax + ". Run a newer version"
-                : room.lacksFor(leaders.stateBytes(), droppedBytes);
+                : (leaders.hasRoom() ? room : room.withReserve()).lacksFor(leaders.stateBytes(), droppedBytes);
     }
 
     public long millisWithoutLeader() {

@@ -58,7 +58,7 @@ public final class ElasticHost implements Host {
         this.options = options;
         this.folder = folder;
         this.nodes = nodes;
-        Memory heap = new Memory(Runtime.getRuntime().maxMemory(), options.logBytesMax(), 0);
+        Memory heap = new Memory(Runtime.getRuntime().maxMemory(), options.logHeapBytes(), 0);
         this.room = new RoomGauge(folder, heap.stateBytesMax());
         this.port = new RaftPort(cluster + SUFFIX, listen, transport, false);
         PeerPorts peerPorts = new PeerPorts();

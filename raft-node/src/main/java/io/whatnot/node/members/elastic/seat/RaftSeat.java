@@ -176,6 +176,7 @@ final class RaftSeat implements Seat {
                 applied,
                 state.level(),
                 state.bytes(),
+                state.bytes() < replica.memory().stateBytesMax(),
                 state.sessions().count() > 0 || state.isRecovering());
     }
 

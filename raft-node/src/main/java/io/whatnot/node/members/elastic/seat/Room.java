@@ -1,5 +1,7 @@
 package io.whatnot.node.members.elastic.seat;
 
+import io.whatnot.core.engine.leader.MemoryLimit;
+
 /**
  * What the application's process and machine have left for a copy of the data.
  *
@@ -8,6 +10,14 @@ package io.whatnot.node.members.elastic.seat;
  */
 public record Room(long stateBytesMax, long freeHeapBytes, long freeDiskBytes, String shortage) {
     public static final Room AMPLE = new Room(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, "");
+
+    /**
+     * The room for the state of a full cluster, which sessions and locks take beyond the limit for elements. Another cluster gets no
+     * such member, because that one would make it full.
+     */
+    public Room withReserve() {
+        return new Room(MemoryLimit.withReserve(stateBytesMax), freeHeapBytes, freeDiskBytes, shortage);
+    }
 
     /**
      * Why a state of this size does not fit, and the way out; empty if it fits.

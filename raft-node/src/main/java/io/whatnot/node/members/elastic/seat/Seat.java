@@ -83,6 +83,7 @@ public interface Seat extends AutoCloseable {
      * @param membership the latest configuration in its log or snapshot, committed or not
      * @param lastTerm the term of the last entry in its log or snapshot
      * @param level the feature level of its state
+     * @param hasRoom whether its state is below its heap's limit for elements
      * @param hasHolders whether its state has sessions, or is recovering
      */
     record Status(
@@ -96,8 +97,10 @@ public interface Seat extends AutoCloseable {
             long appliedIndex,
             int level,
             long stateBytes,
+            boolean hasRoom,
             boolean hasHolders) {
-        public static final Status EMPTY = new Status(0, null, false, false, Membership.NONE, 0, 0, 0, 0, 0, false);
+        public static final Status EMPTY =
+                new Status(0, null, false, false, Membership.NONE, 0, 0, 0, 0, 0, false, false);
     }
 
     /** What a seat needs of its instance. Called on any thread; no method blocks. */
