@@ -8,7 +8,8 @@ import java.util.List;
 
 /**
  * Receives the events of a watch, one call at a time and in order, on a thread of the SDK. It may block: this delays only this
- * watch. Its exceptions are logged, and the watch continues.
+ * watch. Its exceptions are logged, and the watch continues. The events that wait for all listeners of a client take about 1/32 of the
+ * heap at most; beyond that, slow watches read them later from the cluster's history.
  *
  * <p>A watch can miss events. A listener that implements neither {@link #resynced} nor {@link #initialState}, such as a lambda, then
  * gets an event with the change {@link Change#GAP}, and the later events as usual.

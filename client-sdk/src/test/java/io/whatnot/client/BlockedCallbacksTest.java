@@ -2,6 +2,7 @@ package io.whatnot.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whatnot.core.model.Revision;
 import io.whatnot.core.model.Value;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -36,6 +37,30 @@ final class BlockedCallbacksTest {
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {
         return future.get(20, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void moreBlockedListenersThanCallbacksHaveThreadsDelayNoFutureAndNoOtherWatch() throws Exception {
+        LeaseContext lease = ns.lease("/x").acquire();
+        CompletableFuture<?> lost = lease.lost();
+        CompletableFuture<Revision> change = new CompletableFuture<>();
+        get(ns.watch("/a").start((at, events) -> change.complete(at)).started());
+        CountDownLatch blocked = new CountDownLatch(1_050);
+        for (int i = 0; i < 1_050; i++) {
+            get(ns.watch("/b")
+                    .start((at, events) -> {
+                        blocked.countDown();
+                        block();
+                    })
+                    .started());
+        }
+        ns.put("/b", Value.of("1"));
+        assertThat(blocked.await(40, TimeUnit.SECONDS)).as("all of them block").isTrue();
+
+        whatnot.admin().revoke(lease.id());
+
+        assertThat(get(lost)).isNotNull();
+        assertThat(get(ns.putAsync("/a", Value.of("1"), Put.with())).revision()).isEqualTo(get(change));
     }
 
     @Test

@@ -131,7 +131,8 @@ public final class ClientManager implements NamespaceManager {
         this.leases = new LeaseKeeper(context, wire, view, wallClock);
         this.keeper = leases.sessions();
         this.requests = new Requests(keeper, leases.uses(), view);
-        this.watches = new WatchStream(context, wire, view, listeners, requests::newestSeen);
+        this.watches = new WatchStream(
+                context, wire, view, listeners, Runtime.getRuntime().maxMemory() / 32, requests::newestSeen);
         this.caches = new CacheClient(leases, requests, view);
         this.onNamespace = onNamespace;
         this.ownNamespaces = ownNamespaces;

@@ -522,7 +522,7 @@ final class ClientNamespace implements Namespace, CacheClient.Owner {
 
     @Override
     public <V> CompletableFuture<SubtreeCache<V>> cacheAsync(String path, SubtreeCache.Parser<V> parser) {
-        return WatchedCache.start(context, this, AbsolutePath.parse(path), parser);
+        return WatchedCache.start(context, watches.listeners, this, AbsolutePath.parse(path), parser);
     }
 
     // ---- owners and leases

@@ -13,6 +13,7 @@ import io.whatnot.client.internal.base.ClientOptions;
 import io.whatnot.client.internal.base.Durations;
 import io.whatnot.client.internal.base.IdleLimits;
 import io.whatnot.client.internal.callback.CallbackExecutor;
+import io.whatnot.client.internal.callback.CallbackPools;
 import io.whatnot.client.internal.embedded.ClusterOptions;
 import io.whatnot.client.internal.embedded.DeclaredState;
 import io.whatnot.client.internal.embedded.LazyManager;
@@ -57,8 +58,6 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
     private static final long ELECTION_MILLIS = 500;
 
     private static final int CLUSTER_NAME_MAX = 63;
-    /** How many callbacks and listeners of one client may block before others wait for them. */
-    private static final int CALLBACK_THREADS_MAX = 1_000;
 
     private String name = "pid-" + ThisProcess.name();
     private String cluster = "";
@@ -472,11 +471,8 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
             InstantSource wallClock,
             Consumer<String> onNamespace,
             Runnable release) {
-        CallbackExecutor callbacks = new CallbackExecutor(
-                options.logger(CallbackExecutor.class),
-                scheduler,
-                daemonFactory("whatnot-callback-"),
-                CALLBACK_THREADS_MAX);
+        CallbackPools callbacks = new CallbackPools(
+                options.logger(CallbackExecutor.class), scheduler, daemonFactory("whatnot-callback-"));
         SecureRandom random = new SecureRandom();
         LazyManager own = new LazyManager(() -> {
             ManagerBuilder local = new ManagerBuilder();
@@ -490,7 +486,7 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
                 scheduler,
                 wallClock,
                 callbacks,
-                callbacks,
+                callbacks.listeners(),
                 daemons("whatnot-leader-"),
                 random.nextInt(options.endpoints().size()),
                 random,

@@ -11,10 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 
 /**
- * Runs all user code: future callbacks and listeners. One thread of a pool runs all waiting tasks, because waking a
+ * Runs user code: the callbacks of futures, or listeners. One thread of a pool runs all waiting tasks, because waking a
  * thread costs more than most tasks. While tasks wait, a periodic check adds threads if the running tasks block.
  *
  * <p>The executor never rejects a task. If it can't get a thread, the next check tries again.
@@ -25,6 +26,8 @@ public final class CallbackExecutor implements GatheringExecutor {
     private static final int CHECKS_MAX = 5;
 
     private static final long IDLE_SECONDS_MAX = 10;
+    /** Long enough that the many calls which a close fails don't each start a thread. */
+    private static final long IDLE_MILLIS_WHEN_CLOSED = 20;
 
     private final Logger log;
     private final Scheduler scheduler;
@@ -73,7 +76,8 @@ public final class CallbackExecutor implements GatheringExecutor {
     /** Lets threads end as soon as they have no work. Tasks that come later are still run. */
     public void close() {
         closed = true;
-        pool.setKeepAliveTime(0, TimeUnit.SECONDS);
+        pool.setKeepAliveTime(IDLE_MILLIS_WHEN_CLOSED, TimeUnit.MILLISECONDS);
+        checking.set(false); // the timer has stopped
         dispatch();
     }
 
@@ -81,11 +85,13 @@ public final class CallbackExecutor implements GatheringExecutor {
         if (tasks.isEmpty()) {
             return;
         }
-        if (closed) {
-            if (!addThread()) { // the timer has stopped, so no check would try again
-                drain();
-            }
-        } else if (!draining.compareAndSet(false, true) || !addThread()) {
+        boolean isFirst = draining.compareAndSet(false, true);
+        if (isFirst && addThread()) {
+            return;
+        }
+        if (isFirst && closed) { // a check would get no thread either
+            drain();
+        } else {
             checkLater();
         }
     }
@@ -110,11 +116,7 @@ public final class CallbackExecutor implements GatheringExecutor {
     private void drain() {
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
             if (!tasks.isEmpty()) { // this task may block
-                if (closed) {
-                    addThread();
-                } else {
-                    checkLater();
-                }
+                checkLater();
             }
             try {
                 task.run();
@@ -132,10 +134,19 @@ public final class CallbackExecutor implements GatheringExecutor {
         if (!checking.get() && checking.compareAndSet(false, true)) {
             long before = ended.get();
             try {
-                scheduler.schedule(CHECK_MILLIS, () -> check(ended.get() - before));
+                if (closed) {
+                    pool.execute(() -> {
+                        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS));
+                        check(ended.get() - before);
+                    });
+                } else {
+                    scheduler.schedule(CHECK_MILLIS, () -> check(ended.get() - before));
+                }
             } catch (RuntimeException | Error e) {
                 checking.set(false); // the next task tries it again
-                log.warn("waiting callbacks can't be checked", e);
+                if (!closed) {
+                    log.warn("waiting callbacks can't be checked", e);
+                }
             }
         }
     }

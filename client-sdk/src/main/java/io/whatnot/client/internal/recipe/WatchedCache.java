@@ -42,7 +42,7 @@ public final class WatchedCache<V> implements SubtreeCache<V> {
     private record Waiter(Revision revision, CountDownLatch done) {}
 
     private final Logger log;
-    private final ClientContext context;
+    private final Executor listenerThreads;
     private final ClientLock lock;
     private final AbsolutePath root;
     private final String description;
@@ -62,9 +62,10 @@ public final class WatchedCache<V> implements SubtreeCache<V> {
 
     private boolean closed;
 
-    private WatchedCache(ClientContext context, Namespace namespace, AbsolutePath root, Parser<V> parser) {
+    private WatchedCache(
+            ClientContext context, Executor listenerThreads, Namespace namespace, AbsolutePath root, Parser<V> parser) {
         this.log = context.logger(WatchedCache.class);
-        this.context = context;
+        this.listenerThreads = listenerThreads;
         this.lock = context.lock();
         this.root = root;
         this.description = this + " in " + namespace.name();
@@ -80,9 +81,10 @@ public final class WatchedCache<V> implements SubtreeCache<V> {
 
     /** Starts a cache, and completes when it has its contents. Completing the future first closes it. */
     public static <V> CompletableFuture<SubtreeCache<V>> start(
-            ClientContext context, Namespace namespace, AbsolutePath root, Parser<V> parser) {
+            ClientContext context, Executor listenerThreads, Namespace namespace, AbsolutePath root, Parser<V> parser) {
         // The lock keeps the watch's first call back until the cache is constructed.
-        WatchedCache<V> cache = context.lock().get(() -> new WatchedCache<>(context, namespace, root, parser));
+        WatchedCache<V> cache =
+                context.lock().get(() -> new WatchedCache<>(context, listenerThreads, namespace, root, parser));
         CompletableFuture<SubtreeCache<V>> loaded = cache.subscription.started().thenApply(at -> cache);
         loaded.whenComplete((done, failure) -> {
             if (failure != null) {
@@ -295,7 +297,7 @@ public final class WatchedCache<V> implements SubtreeCache<V> {
     @Override
     public void addListener(Listener<V> listener) {
         Objects.requireNonNull(listener, "listener must not be null");
-        Mailbox mailbox = new Mailbox(log, description, lock, context.callbacks(), Revision.NONE);
+        Mailbox mailbox = new Mailbox(log, description, lock, listenerThreads, Revision.NONE);
         CacheListener<V> added = new CacheListener<>(listener, lock, mailbox);
         lock.run(() -> {
             listeners.add(added);

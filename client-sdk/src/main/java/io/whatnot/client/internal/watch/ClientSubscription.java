@@ -58,6 +58,7 @@ final class ClientSubscription {
     final String description;
     final NodeSearch search = new NodeSearch();
     private final ClientContext context;
+    private final Backlog backlog;
     private final WatchSink sink;
     private final Problems.Entry health;
 
@@ -71,7 +72,9 @@ final class ClientSubscription {
     private boolean started;
     /** Bytes that were passed to the sink, and whose credit has not come back. */
     private long outstandingBytes;
-    /** The part of these bytes about which the sink was not asked yet. */
+    /** The part of these bytes that the sink is not known to have processed. */
+    private long heldBytes;
+    /** The part of those about which the sink was not asked yet. */
     private long batchBytes;
 
     /**
@@ -81,13 +84,14 @@ final class ClientSubscription {
      * @param started whether it continues the work of a watch that has started, and so must outlast refusals
      */
     ClientSubscription(
-            ClientContext context,
+            WatchStream stream,
             V1.StartWatch spec,
             Position position,
             String description,
             boolean started,
             WatchSink sink) {
-        this.context = context;
+        this.context = stream.context;
+        this.backlog = stream.backlog;
         this.spec = spec;
         this.position = position;
         this.description = description;
@@ -137,6 +141,10 @@ final class ClientSubscription {
         if (attempt != null) {
             attempt.connection.stop(attempt.id);
             attempt = null;
+        }
+        if (next == Phase.OVER) {
+            processed(batchBytes);
+            batchBytes = 0;
         }
         phase = next;
     }
@@ -277,14 +285,36 @@ final class ClientSubscription {
 
     private void passedOn(long bytes) {
         outstandingBytes += bytes;
+        heldBytes += bytes;
         batchBytes += bytes;
-        if (batchBytes >= CREDIT_BYTES / 4) {
-            long batch = batchBytes;
-            batchBytes = 0;
-            sink.whenProcessed(() -> context.lock().run(() -> {
-                outstandingBytes -= batch;
-                giveCredit(batch);
-            }));
+        backlog.add(bytes);
+        if (phase == Phase.OVER || batchBytes >= Math.min(CREDIT_BYTES, backlog.share()) / 4) {
+            whenProcessed(() -> {});
+        }
+    }
+
+    /** Whether it may take no more events, because its sink and those of the other watches hold too many. */
+    boolean mustPause() {
+        return backlog.hasNoRoomFor(heldBytes);
+    }
+
+    /** Runs the task under the lock, when the sink has processed all that it has got. */
+    void whenProcessed(Runnable task) {
+        long batch = batchBytes;
+        batchBytes = 0;
+        sink.whenProcessed(() -> context.lock().run(() -> {
+            processed(batch);
+            task.run();
+        }));
+    }
+
+    private void processed(long bytes) {
+        heldBytes -= bytes;
+        backlog.add(-bytes);
+        long due = outstandingBytes - heldBytes;
+        if (due >= CREDIT_BYTES / 4) {
+            outstandingBytes = heldBytes;
+            giveCredit(due);
         }
     }
 

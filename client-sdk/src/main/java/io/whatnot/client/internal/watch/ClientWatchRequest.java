@@ -74,7 +74,7 @@ public final class ClientWatchRequest implements WatchRequest {
         String description = own == null ? describe("watch") : own;
         return watches.context.lock().get(() -> {
             ListenerSubscription user = new ListenerSubscription(watches, spec, description, first, listener);
-            ClientSubscription watch = new ClientSubscription(watches.context, spec, first, description, false, user);
+            ClientSubscription watch = new ClientSubscription(watches, spec, first, description, false, user);
             user.whenClosed(() -> watches.stop(watch));
             watches.start(watch);
             return user;

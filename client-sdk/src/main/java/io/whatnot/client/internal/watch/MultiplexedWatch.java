@@ -25,7 +25,7 @@ final class MultiplexedWatch implements EventMultiplexer, WatchSink {
     /** Starts the watch. Requires the client's lock. */
     MultiplexedWatch(WatchStream watches, V1.StartWatch spec, String description) {
         this.watches = watches;
-        this.shared = new ClientSubscription(watches.context, spec, new Position.Now(), description, false, this);
+        this.shared = new ClientSubscription(watches, spec, new Position.Now(), description, false, this);
         watches.start(shared);
     }
 

@@ -61,7 +61,7 @@ final class QueuedSubscription implements WatchSink {
         Position from =
                 new Position.NeedsState(Math.max(queued, shared.position().floor()));
         // It outlasts refusals: the shared watch decides whether the multiplexer can start.
-        ClientSubscription own = new ClientSubscription(watches.context, shared.spec, from, description, true, this);
+        ClientSubscription own = new ClientSubscription(watches, shared.spec, from, description, true, this);
         changeTo(new Own(own));
         watches.start(own);
     }

@@ -44,7 +44,9 @@ public final class WatchStream {
     final ClientContext context;
     final ClusterView view;
     /** Where listeners are called. */
-    final Executor listeners;
+    public final Executor listeners;
+
+    final Backlog backlog;
 
     private final Logger log;
     private final Wire wire;
@@ -64,15 +66,22 @@ public final class WatchStream {
     /**
      * Creates an instance without watches.
      *
+     * @param backlogBytesMax how many bytes of events may wait for all listeners together
      * @param newestSeen the newest revision that the client has seen or made
      */
     public WatchStream(
-            ClientContext context, Wire wire, ClusterView view, Executor listeners, LongSupplier newestSeen) {
+            ClientContext context,
+            Wire wire,
+            ClusterView view,
+            Executor listeners,
+            long backlogBytesMax,
+            LongSupplier newestSeen) {
         this.context = context;
         this.log = context.logger(WatchStream.class);
         this.wire = wire;
         this.view = view;
         this.listeners = listeners;
+        this.backlog = new Backlog(backlogBytesMax, watches::size);
         this.newestSeen = newestSeen;
         this.sweeper = context.timer(this::sweep);
         view.onNewCluster(this::newCluster);
@@ -216,13 +225,19 @@ public final class WatchStream {
         watch.state(new Revision(message.getRevision()), elements, bytes, message.getLast());
     }
 
-    private static void events(WatchConnection from, V1.Events message) {
+    private void events(WatchConnection from, V1.Events message) {
         Revision revision = new Revision(message.getRevision());
         List<WatchEvent> events = null;
         long bytes = 0;
         for (long id : message.getWatchesList()) {
             ClientSubscription watch = from.watch(id);
             if (watch == null) {
+                continue;
+            }
+            if (watch.mustPause()) {
+                watch.leave(
+                        "its listener is slow, and the events that wait for all listeners fill their share of the heap");
+                watch.whenProcessed(() -> place(watch));
                 continue;
             }
             if (events == null) { // decode once for all watches: a frame covers one namespace

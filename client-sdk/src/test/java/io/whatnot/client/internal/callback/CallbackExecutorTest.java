@@ -306,6 +306,19 @@ final class CallbackExecutorTest {
     }
 
     @Test
+    void theTasksOfACloseShareTheirThreads() {
+        CallbackExecutor large = new CallbackExecutor(LOG, new ManualScheduler(), newThread, 1_000);
+        large.close();
+        CountDownLatch ran = new CountDownLatch(100_000);
+        for (int i = 0; i < 100_000; i++) {
+            large.execute(ran::countDown);
+        }
+
+        await(ran);
+        assertThat(started).hasValueLessThan(1_000);
+    }
+
+    @Test
     void whatComesAfterItIsClosedStillRuns() {
         scheduler.close();
         executor.close();

@@ -81,7 +81,7 @@ final class ClientSubscriptionTest {
     private final ClientContext context =
             new ClientContext(cluster.options(), cluster.clock, Runnable::run, new Random(1));
     private final WatchStream stream =
-            new WatchStream(context, cluster, new ClusterView(context, 0), Runnable::run, () -> 0);
+            new WatchStream(context, cluster, new ClusterView(context, 0), Runnable::run, Long.MAX_VALUE, () -> 0);
     private final List<String> passedOn = new ArrayList<>();
 
     @Test
@@ -125,7 +125,7 @@ final class ClientSubscriptionTest {
 
     private ClientSubscription watchIn(Phase phase, Position position) {
         V1.StartWatch spec = V1.StartWatch.getDefaultInstance();
-        ClientSubscription watch = new ClientSubscription(context, spec, position, "the watch", false, new Sink());
+        ClientSubscription watch = new ClientSubscription(stream, spec, position, "the watch", false, new Sink());
         if (phase != Phase.WAITING) {
             apply(Input.ASK, watch);
         }

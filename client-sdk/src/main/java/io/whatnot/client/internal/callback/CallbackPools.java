@@ -1,0 +1,45 @@
+package io.whatnot.client.internal.callback;
+
+import io.whatnot.client.internal.base.GatheringExecutor;
+import io.whatnot.core.time.Scheduler;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
+import org.slf4j.Logger;
+
+/** The threads of one client for the user's code. Listeners have their own, so that blocked ones never delay a future or {@code lost()}. */
+public final class CallbackPools implements GatheringExecutor {
+    /** How many callbacks of futures may block before others wait for them. */
+    private static final int CALLBACK_THREADS_MAX = 1_000;
+    /** A listener takes one thread at a time, and a connection has at most 10,000 watches. */
+    private static final int LISTENER_THREADS_MAX = 10_000;
+
+    private final CallbackExecutor callbacks;
+    private final CallbackExecutor listeners;
+
+    public CallbackPools(Logger log, Scheduler scheduler, ThreadFactory threads) {
+        this.callbacks = new CallbackExecutor(log, scheduler, threads, CALLBACK_THREADS_MAX);
+        this.listeners = new CallbackExecutor(log, scheduler, threads, LISTENER_THREADS_MAX);
+    }
+
+    /** Runs a callback. */
+    @Override
+    public void execute(Runnable task) {
+        callbacks.execute(task);
+    }
+
+    /** For the listeners of watches, topics and subtree caches. */
+    public Executor listeners() {
+        return listeners;
+    }
+
+    @Override
+    public void gather(Runnable adding) {
+        listeners.gather(() -> callbacks.gather(adding));
+    }
+
+    /** See {@link CallbackExecutor#close}. */
+    public void close() {
+        callbacks.close();
+        listeners.close();
+    }
+}
