@@ -39,6 +39,14 @@ public final class GrpcFailures {
     /** The kind and the message of the failure of a call. */
     public static StreamFailure of(Throwable error) {
         Status status = Status.fromThrowable(error);
+        if (status.getCause() != null
+                && TooManyConnections.isQuotedIn(
+                        String.valueOf(status.getCause().getMessage()))) {
+            return new StreamFailure(
+                    Kind.REFUSED,
+                    "it has as many connections as its setting connectionsMax allows. Share one client in each process, or raise"
+                            + " that limit");
+        }
         Explanation why = explain(status);
         return new StreamFailure(kind(status.getCode()), why.reason, why.message);
     }

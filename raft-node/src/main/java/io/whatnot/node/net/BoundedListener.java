@@ -22,17 +22,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts a limited number of connections. A connection over the limit is closed before anything is read from it. So existing
- * connections are not affected, and the process never runs out of file descriptors.
+ * Accepts a limited number of connections. A connection over the limit is closed, and only a few of them are {@linkplain Refusals
+ * told why}. So existing connections are not affected, and the process never runs out of file descriptors.
  */
 public final class BoundedListener implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BoundedListener.class);
 
+    private static final String CLIENTS = "clients";
     private static final long WARN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** One remote address can have a connection to each address of this machine. */
@@ -65,7 +67,7 @@ public final class BoundedListener implements AutoCloseable {
      * @param refused called for each connection that is over the limit
      */
     public static BoundedListener forClients(int connectionsMax, Runnable refused, LogLoop log) {
-        return sharing(log, "clients", connectionsMax, refused);
+        return sharing(log, CLIENTS, connectionsMax, refused);
     }
 
     /** The same for the server of etcd's clients. */
@@ -139,7 +141,7 @@ public final class BoundedListener implements AutoCloseable {
     /** A Netty server that uses this listener, and gets its connections at once. */
     public ServerBootstrap bootstrap() {
         ChannelFactory<ServerChannel> factory =
-                () -> serverChannel((connection, server) -> server.fireChannelRead(connection));
+                () -> serverChannel((connection, server) -> server.fireChannelRead(connection), BoundedListener::drop);
         return new ServerBootstrap().channelFactory(factory).group(loops);
     }
 
@@ -159,7 +161,12 @@ public final class BoundedListener implements AutoCloseable {
             @Nullable SslContext tls, boolean speaksPlain, BooleanSupplier lacksSecret) {
         Reception reception =
                 new Reception(new FailedHandshakes(whose, lacksSecret), tls, loops, placement, speaksPlain);
-        return () -> serverChannel(reception::receive);
+        Consumer<Channel> refusal = whose.equals(CLIENTS) ? new Refusals(tls, loops)::refuse : BoundedListener::drop;
+        return () -> serverChannel(reception::receive, refusal);
+    }
+
+    private static void drop(Channel connection) {
+        connection.unsafe().closeForcibly();
     }
 
     EventLoopGroup loops() {
@@ -238,7 +245,8 @@ public final class BoundedListener implements AutoCloseable {
         byAddress.computeIfPresent(address, (same, count) -> count == 1 ? null : count - 1);
     }
 
-    private ServerChannel serverChannel(BiConsumer<Channel, ChannelHandlerContext> admitted) {
+    private ServerChannel serverChannel(
+            BiConsumer<Channel, ChannelHandlerContext> admitted, Consumer<Channel> refusal) {
         ServerChannel server = sockets.serverChannel();
         server.pipeline().addLast(new ChannelInboundHandlerAdapter() {
             @Override
@@ -253,7 +261,7 @@ public final class BoundedListener implements AutoCloseable {
                 if (admits(channel)) {
                     admitted.accept(channel, context);
                 } else {
-                    channel.unsafe().closeForcibly();
+                    refusal.accept(channel);
                 }
             }
         });

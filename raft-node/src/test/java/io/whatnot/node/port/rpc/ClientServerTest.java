@@ -138,6 +138,12 @@ final class ClientServerTest {
         }
     }
 
+    private void awaitAPlace() {
+        await().atMost(Duration.ofSeconds(30))
+                .ignoreExceptionsMatching(e -> String.valueOf(e.getMessage()).contains("connectionsMax"))
+                .untilAsserted(this::assertServes);
+    }
+
     /** A client's stream. */
     private final class Client<Q, P> implements ClientResponseObserver<Q, P> {
         final List<P> replies = new CopyOnWriteArrayList<>();
@@ -437,14 +443,14 @@ final class ClientServerTest {
 
     @Test
     @Tag("slow")
-    void aStreamThatNeverSaysAnythingTakesNothingFromOthers() throws Exception {
+    void aStreamThatNeverSaysAnythingLosesItsPlaceToOthers() throws Exception {
         List<Client<V1.ControlFrame, V1.ControlReply>> silent = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             silent.add(control(true));
         }
-        awaitConnections(20);
+        awaitConnections(CONNECTIONS_MAX);
 
-        assertServes();
+        awaitAPlace();
 
         assertThat(silent).allSatisfy(each -> assertThat(each.replies).isEmpty());
     }
@@ -521,7 +527,7 @@ final class ClientServerTest {
     // ---- connections
 
     @Test
-    void connectionsBeyondTheLimitAreClosedAtOnceAndThoseThatAreThereNoticeNothing() throws Exception {
+    void connectionsBeyondTheLimitAreToldWhyOrClosedAndThoseThatAreThereNoticeNothing() throws Exception {
         try (NamespaceManager there = NamespaceManager.connect("127.0.0.1:" + server.port())) {
             Namespace ns = there.namespace("others");
             ns.put("/a", Value.of("x"));
@@ -531,12 +537,18 @@ final class ClientServerTest {
                     sockets.add(new Socket(InetAddress.getLoopbackAddress(), server.port()));
                 }
                 await().until(() -> count("connections_refused") > CONNECTIONS_MAX);
-                int closed = 0;
-                for (Socket socket : sockets) {
-                    socket.setSoTimeout(100);
-                    closed += isClosed(socket) ? 1 : 0;
+                await().untilAsserted(() -> {
+                    int closed = 0;
+                    for (Socket socket : sockets) {
+                        socket.setSoTimeout(10);
+                        closed += isClosed(socket) ? 1 : 0;
+                    }
+                    assertThat(closed).isEqualTo((int) count("connections_refused"));
+                });
+                try (NamespaceManager refused = NamespaceManager.connect("127.0.0.1:" + server.port())) {
+                    assertThatThrownBy(() -> refused.namespace("others").get("/a"))
+                            .hasMessageContainingAll("refuses this client", "connectionsMax");
                 }
-                assertThat(closed).isEqualTo((int) count("connections_refused"));
                 ns.put("/a", Value.of("y"));
             } finally {
                 for (Socket socket : sockets) {
@@ -544,7 +556,7 @@ final class ClientServerTest {
                 }
             }
             long before = count("connections_refused");
-            await().untilAsserted(this::assertServes);
+            awaitAPlace();
             assertThat(ns.get("/a")).isPresent();
             assertThat(count("connections_refused")).isGreaterThanOrEqualTo(before);
         }
