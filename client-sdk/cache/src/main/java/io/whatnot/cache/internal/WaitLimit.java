@@ -87,8 +87,9 @@ public final class WaitLimit {
         if (caches.stream().anyMatch(each -> each.slowSteps().get() > 0)) {
             return asOneOfFew(cache, step);
         }
-        return isSlow.thenCompose(
-                slow -> slow ? isSlow.thenComposeAsync(same -> asOneOfFew(cache, step), threads) : step);
+        // One stage, or the timer's thread could find an inner one complete, and go on with the caller.
+        Executor ifSlow = task -> (isSlow.join() ? threads : (Executor) Runnable::run).execute(task);
+        return isSlow.thenComposeAsync(slow -> slow ? asOneOfFew(cache, step) : step, ifSlow);
     }
 
     private static boolean count(List<Subject> caches, CompletableFuture<Void> step) {

@@ -45,7 +45,7 @@ final class WaitLimitTest {
     @Test
     void refusedCallersGoOnOnThreadsOfWhatnotAndMayBlockThem() throws Exception {
         limit.waitingMax(0);
-        for (int callers = 0; callers < 3; callers++) {
+        for (int callers = 0; callers < 30; callers++) {
             assertThat(refuseACaller()).startsWith("whatnot-");
         }
     }
