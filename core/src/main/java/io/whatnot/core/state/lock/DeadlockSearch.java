@@ -63,7 +63,7 @@ final class DeadlockSearch {
      * request. Each item has a request and its blocking lease, whose owner sent the next request.
      */
     static List<Locks.Wait> cycle(Locks locks, WaitingRequest asked) {
-        return locks.holdsSomething(asked.owner())
+        return (asked.isClaim() ? locks.holdsSomething(asked.owner()) : locks.isPerhapsWaitedFor(asked.owner()))
                 ? new DeadlockSearch(locks, asked, WaitingRequest.NOT_ARRIVED, 0).search()
                 : List.of();
     }

@@ -28,13 +28,16 @@ import org.jspecify.annotations.Nullable;
  * waits for conflicting earlier requests, except those already found to wait for its own owner.
  *
  * <p>Checking a request costs O(depth). The wait-for search ({@link WaitSearch}) runs only if the request conflicts
- * with waiting requests and its owner already holds a lease or waits.
+ * with waiting requests and another request waits for its owner.
  */
 public final class Locks {
     /** The estimated sizes of a lease or request and of each target, without strings. */
     private static final long LEASE_BYTES = 500;
 
     private static final long TARGET_BYTES = 500;
+    /** How many targets of an owner are checked for waiting requests, in the hope of saving a search. */
+    private static final int LOOKS_MAX = 32;
+
     private static final OrderedMap<LeaseId, Boolean> NO_LEASES = OrderedMap.empty();
 
     private final Edit edit;
@@ -401,10 +404,15 @@ public final class Locks {
         return !earlier.owner().equals(request.owner()) && !search.waits(earlier);
     }
 
-    /** Other requests can wait for an owner only if it holds a lease or has another waiting request. */
+    /** Other requests can wait for an owner only if one of them wants its leases, or it has another waiting request. */
     boolean isPerhapsWaitedFor(WaitingRequest request) {
         Long arrival = waitingOwners.get(request.owner());
-        return (arrival != null && arrival != request.arrival()) || holdsSomething(request.owner());
+        return (arrival != null && arrival != request.arrival()) || isPerhapsWaitedFor(request.owner());
+    }
+
+    /** False only if no request of another owner waits for a lease of this one. Every wait for it would end with such a request. */
+    boolean isPerhapsWaitedFor(Owner owner) {
+        return isWaitedFor(owner, LOOKS_MAX);
     }
 
     /**
@@ -616,7 +624,10 @@ public final class Locks {
      * {@code heldUpInLine}, so this checks at most that many targets and then assumes true.
      */
     private boolean isWaitedFor(Owner owner) {
-        int looksMax = heldUpInLine.size();
+        return isWaitedFor(owner, heldUpInLine.size());
+    }
+
+    private boolean isWaitedFor(Owner owner, int looksMax) {
         int looks = 0;
         Iterator<OrderedMap.Entry<HeldAt, Target>> all = heldBy(owner).iterator(HeldAt.first(owner), true);
         while (all.hasNext()) {
