@@ -21,17 +21,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.springframework.aot.generate.ClassNameGenerator;
-import org.springframework.aot.generate.DefaultGenerationContext;
-import org.springframework.aot.generate.GeneratedFiles;
-import org.springframework.aot.generate.InMemoryGeneratedFiles;
+import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.beans.factory.support.RegisteredBean;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-import org.springframework.context.aot.ApplicationContextAotGenerator;
-import org.springframework.javapoet.ClassName;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -293,14 +290,14 @@ final class RunOnceTest {
     void itsBeansCanBeProcessedAheadOfTime() {
         try (var context = new AnnotationConfigApplicationContext()) {
             context.register(Application.class);
-            InMemoryGeneratedFiles files = new InMemoryGeneratedFiles();
-            var generation = new DefaultGenerationContext(new ClassNameGenerator(ClassName.get(getClass())), files);
+            context.refreshForAotProcessing(new RuntimeHints());
 
-            new ApplicationContextAotGenerator().processAheadOfTime(context, generation);
-            generation.writeGeneratedContent();
-
-            assertThat(files.getGeneratedFiles(GeneratedFiles.Kind.SOURCE).keySet())
-                    .anyMatch(name -> name.contains("JobScheduling"));
+            assertThat(Stream.of(context.getBeanDefinitionNames())
+                            .map(name -> RegisteredBean.of(context.getBeanFactory(), name))
+                            .map(bean -> bean.resolveInstantiationDescriptor()
+                                    .targetClass()
+                                    .getSimpleName()))
+                    .contains("JobScheduling");
         }
     }
 
