@@ -471,8 +471,9 @@ public final class ManagerBuilder implements NamespaceManager.Builder {
             InstantSource wallClock,
             Consumer<String> onNamespace,
             Runnable release) {
-        CallbackPools callbacks = new CallbackPools(
-                options.logger(CallbackExecutor.class), scheduler, daemonFactory("whatnot-callback-"));
+        ThreadFactory callbackThreads = daemonFactory("whatnot-callback-");
+        CallbackPools callbacks = new CallbackPools(threadsMax ->
+                new CallbackExecutor(options.logger(CallbackExecutor.class), scheduler, callbackThreads, threadsMax));
         SecureRandom random = new SecureRandom();
         LazyManager own = new LazyManager(() -> {
             ManagerBuilder local = new ManagerBuilder();

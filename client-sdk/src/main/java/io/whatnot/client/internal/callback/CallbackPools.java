@@ -1,10 +1,8 @@
 package io.whatnot.client.internal.callback;
 
 import io.whatnot.client.internal.base.GatheringExecutor;
-import io.whatnot.core.time.Scheduler;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadFactory;
-import org.slf4j.Logger;
+import java.util.function.IntFunction;
 
 /** The threads of one client for the user's code. Listeners have their own, so that blocked ones never delay a future or {@code lost()}. */
 public final class CallbackPools implements GatheringExecutor {
@@ -16,9 +14,10 @@ public final class CallbackPools implements GatheringExecutor {
     private final CallbackExecutor callbacks;
     private final CallbackExecutor listeners;
 
-    public CallbackPools(Logger log, Scheduler scheduler, ThreadFactory threads) {
-        this.callbacks = new CallbackExecutor(log, scheduler, threads, CALLBACK_THREADS_MAX);
-        this.listeners = new CallbackExecutor(log, scheduler, threads, LISTENER_THREADS_MAX);
+    /** Takes a function that makes an executor with at most so many threads. */
+    public CallbackPools(IntFunction<CallbackExecutor> executors) {
+        this.callbacks = executors.apply(CALLBACK_THREADS_MAX);
+        this.listeners = executors.apply(LISTENER_THREADS_MAX);
     }
 
     /** Runs a callback. */

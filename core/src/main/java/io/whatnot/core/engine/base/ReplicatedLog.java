@@ -249,6 +249,13 @@ public interface ReplicatedLog extends AutoCloseable {
         /** The value for a node that has not reported its memory. */
         public static final Memory UNKNOWN = new Memory(0, 0, 0);
 
+        private static final long RESERVE_BYTES = 16 << 20;
+
+        /** The limit for sessions, locks and pools, which may exceed that for elements by a quarter and a reserve. */
+        public static long withReserve(long stateBytesMax) {
+            return stateBytesMax + Math.min(stateBytesMax / 4 + RESERVE_BYTES, Long.MAX_VALUE - stateBytesMax);
+        }
+
         public boolean isKnown() {
             return heapBytes != 0;
         }

@@ -41,9 +41,6 @@ public final class MemoryLimit {
     /** The heap usage after garbage collection at which all commands that grow the state are refused. */
     public static final int ALL_PERCENT = 90;
 
-    /** Sessions, locks and pools may exceed the limit for elements by a quarter plus this many bytes. */
-    private static final long RESERVE_BYTES = 16 << 20;
-
     private final String endpoint;
     private final ReplicatedLog log;
     private final List<NodeLevel> others;
@@ -61,11 +58,6 @@ public final class MemoryLimit {
                 .mapToLong(node -> node.memory().stateBytesMax())
                 .min()
                 .orElse(Long.MAX_VALUE);
-    }
-
-    /** The limit for sessions, locks and pools, given that for elements. */
-    public static long withReserve(long stateBytesMax) {
-        return stateBytesMax + Math.min(stateBytesMax / 4 + RESERVE_BYTES, Long.MAX_VALUE - stateBytesMax);
     }
 
     private List<NodeLevel> nodes() {
@@ -87,7 +79,7 @@ public final class MemoryLimit {
         }
         for (NodeLevel node : nodes()) {
             Memory memory = node.memory();
-            long most = addsElements ? memory.stateBytesMax() : withReserve(memory.stateBytesMax());
+            long most = addsElements ? memory.stateBytesMax() : Memory.withReserve(memory.stateBytesMax());
             if (memory.isKnown() && bytes(state) >= most) {
                 return refusal("the state takes " + mebibytes(bytes(state)) + ", and no more than " + mebibytes(most)
                         + " fit into the heap of " + node.node());

@@ -1,6 +1,6 @@
 package io.whatnot.node.members.elastic.seat;
 
-import io.whatnot.core.engine.leader.MemoryLimit;
+import io.whatnot.core.engine.base.ReplicatedLog.Memory;
 
 /**
  * What the application's process and machine have left for a copy of the data.
@@ -16,7 +16,7 @@ public record Room(long stateBytesMax, long freeHeapBytes, long freeDiskBytes, S
      * such member, because that one would make it full.
      */
     public Room withReserve() {
-        return new Room(MemoryLimit.withReserve(stateBytesMax), freeHeapBytes, freeDiskBytes, shortage);
+        return new Room(Memory.withReserve(stateBytesMax), freeHeapBytes, freeDiskBytes, shortage);
     }
 
     /**
